@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.Table;
@@ -14,7 +15,6 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.keyvalue.ChangeRange;
 import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.region.RegionRequest;
 import io.arrowraft.client.internal.table.TableNames;
 import io.arrowraft.client.internal.table.TableRestore;
 import io.arrowraft.client.internal.table.UserAccount;
@@ -30,8 +30,8 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.proto.coprocessor.Request;
-import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import io.arrowraft.proto.kvrpcpb.Context;
+import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.proto.kvrpcpb.Mutation;
 import io.arrowraft.proto.kvrpcpb.MvccGetByKeyRequest;
 import io.arrowraft.proto.kvrpcpb.MvccGetByStartTsRequest;
@@ -50,6 +50,7 @@ import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +73,7 @@ class StoreGrantsIT {
   private static final String ALL = "SELECT INSERT UPDATE DELETE CREATE ALTER DROP";
   private static final Duration STALENESS = Duration.ofMillis(200);
   private static final Bytes KEY = Bytes.ofUtf8("key");
+  private static final KeyError NO_ERROR = KeyError.getDefaultInstance();
 
   private EmbeddedCluster cluster;
   private AsyncClient admin;
@@ -273,7 +275,7 @@ class StoreGrantsIT {
   }
 
   @Test
-  void creatorCannotReadATableThatItPublishedWithAnOldTimestamp() {
+  void creatorCannotPublishATableWithAnOldTimestampOrReadIt() {
     grant("old", "", "CREATE");
     TableName name = new TableName("old", "t");
     long start = now().value();
@@ -297,17 +299,9 @@ class StoreGrantsIT {
                 .setLockTtl(60_000)
                 .build(),
         MetaKeys.table(name));
-    call(
-        client,
-        RpcMethods.of(TikvGrpc.getKvCommitMethod()),
-        context ->
-            CommitRequest.newBuilder()
-                .setContext(context)
-                .addKeys(key)
-                .setStartVersion(start)
-                .setCommitVersion(commit)
-                .build(),
-        MetaKeys.table(name));
+    RawTransaction publication = new RawTransaction(client, start, MetaKeys.table(name));
+    assertThat(publication.commit(MetaKeys.table(name), commit).hasCommitTsExpired()).isTrue();
+    assertThat(publication.commit(MetaKeys.table(name), now().value())).isEqualTo(NO_ERROR);
     adminDatabase.table("old.t").insert(row(1));
     awaitStaleness();
 
@@ -355,9 +349,166 @@ class StoreGrantsIT {
                 .build());
 
     resolve(client, start, now().value());
-    resolve(admin, start, 0);
+    new RawTransaction(admin, start, key).rollBack(key);
 
     assertThat(admin.await(admin.snapshotAt(now()).get(key))).isEmpty();
+  }
+
+  @Test
+  void userCannotCommitBelowAnEarlierRead() {
+    Bytes key = keyIn(create(adminDatabase, "past.t"), 3);
+    grant("past", "", ALL);
+    RawTransaction backdated = begin(client, key);
+    long commit = now().value();
+    assertThat(read(admin, key)).isEmpty();
+    backdated.prewrite(key, request -> request);
+
+    assertThat(backdated.commit(key, commit).hasCommitTsExpired()).isTrue();
+    assertThat(backdated.rollBack(key)).isEqualTo(NO_ERROR);
+  }
+
+  @Test
+  void userCannotFinishOnlyPartOfATransaction() {
+    Table<Row> table = create(adminDatabase, "part.t");
+    grant("part", "", ALL);
+    Bytes primary = keyIn(table, 3);
+    Bytes secondary = keyIn(table, 4);
+    RawTransaction victim = begin(admin, primary);
+    RawTransaction intruder = new RawTransaction(client, victim.startTs(), primary);
+    victim.prewrite(primary, request -> request);
+    assertThat(intruder.commit(primary, now().value()).getAbort()).contains("by another user");
+    victim.prewrite(secondary, request -> request);
+    assertThat(victim.commit(primary, now().value())).isEqualTo(NO_ERROR);
+    assertThat(intruder.rollBack(secondary).getAbort()).contains("already committed");
+    assertThat(read(admin, secondary)).isPresent();
+
+    // An async commit is committed as soon as it is prewritten.
+    Bytes async = keyIn(table, 5);
+    victim = begin(admin, async);
+    victim.prewrite(async, request -> request.setUseAsyncCommit(true));
+    assertThat(new RawTransaction(client, victim.startTs(), async).rollBack(async).getAbort())
+        .contains("already committed");
+
+    // The victim's prewrite must not be taken for a duplicate of the intruder's.
+    Bytes taken = keyIn(table, 6);
+    victim = begin(admin, taken);
+    intruder = new RawTransaction(client, victim.startTs(), primary);
+    intruder.prewrite(taken, request -> request);
+    assertThat(victim.prewrite(taken, request -> request).getAbort()).contains("by another user");
+    assertThat(intruder.commit(taken, now().value()).getAbort()).contains("primary key first");
+    assertThat(intruder.rollBack(taken)).isEqualTo(NO_ERROR);
+  }
+
+  @Test
+  void forgedLockDoesNotDecideTheTransactionWithItsStartTimestamp() {
+    Table<Row> own = create(adminDatabase, "forged.own");
+    Table<Row> other = create(adminDatabase, "forged.other");
+    grant("forged", "own", ALL);
+    RawTransaction victim = begin(admin, keyIn(other, 3));
+    victim.prewrite(victim.primary(), request -> request);
+    victim.prewrite(keyIn(other, 4), request -> request);
+    victim.commit(victim.primary(), now().value());
+    RawTransaction forged = new RawTransaction(client, victim.startTs(), keyIn(own, 3));
+    forged.rollBack(forged.primary());
+    // A reader resolves all locks of a large transaction in the region at once.
+    forged.prewrite(keyIn(own, 4), request -> request.setTxnSize(100));
+
+    assertThat(read(admin, keyIn(own, 4))).isEmpty();
+    assertThat(read(admin, keyIn(other, 4))).isPresent();
+  }
+
+  @Test
+  void locksAreResolvedWithoutRevealingTheKeysOfOtherTables() {
+    Table<Row> table = create(adminDatabase, "alias.t");
+    grant("alias", "", ALL);
+    Bytes hidden = keyIn(create(adminDatabase, "hr.bonuses"), 7);
+    Bytes key = keyIn(table, 3);
+    RawTransaction writer = begin(admin, hidden);
+    writer.prewrite(hidden, request -> request.setMinCommitTs(writer.startTs() + 1));
+    writer.prewrite(key, request -> request);
+
+    RawTransaction reader = begin(client, key);
+    List<Message> responses = reader.inspect(key);
+    assertThat(responses).allMatch(response -> reveals(response, key));
+    assertThat(responses).noneMatch(response -> reveals(response, hidden));
+    assertThat(read(client, key)).isEmpty();
+    writer.commit(hidden, now().value());
+    assertThat(read(client, key)).isPresent();
+
+    // The user cannot recover this expired async commit itself, because it spans both tables.
+    Bytes primary = keyIn(table, 4);
+    Bytes secondary = hidden.next();
+    RawTransaction async = begin(admin, primary);
+    async.prewrite(secondary, request -> request.setUseAsyncCommit(true));
+    async.prewrite(
+        primary,
+        request -> request.setUseAsyncCommit(true).addSecondaries(wire(secondary)).setLockTtl(1));
+    assertThat(begin(client, primary).inspect(primary))
+        .noneMatch(response -> reveals(response, secondary));
+    assertThat(read(client, primary)).isPresent();
+
+    assertDenied(() -> new RawTransaction(client, writer.startTs(), hidden).status(), "SELECT");
+    assertDenied(
+        () -> client.await(client.split(KeySpace.TRANSACTIONAL, List.of(hidden))), "SELECT");
+    assertThatThrownBy(() -> client.await(client.placement().splitRegions(List.of(hidden))))
+        .hasMessageContaining("requires the role administrator");
+  }
+
+  @Test
+  void userWithoutSelectSeesNoKeysOfLocks() {
+    Table<Row> table = create(adminDatabase, "blind.t");
+    grant("blind", "", "INSERT DELETE");
+    Bytes key = keyIn(table, 3);
+    RawTransaction writer = begin(admin, keyIn(table, 4));
+    writer.prewrite(writer.primary(), request -> request);
+    writer.prewrite(key, request -> request);
+    writer.commit(writer.primary(), now().value());
+
+    KeyError locked = begin(client, key).prewrite(key, request -> request);
+    assertThat(locked.hasLocked()).isTrue();
+    assertThat(reveals(locked, writer.primary())).isFalse();
+    KeyRange rows = TableKeys.tableRange(table.schema().tableId());
+    assertThat(begin(client, key).scanLocks(rows).getLocksList()).isEmpty();
+    assertThat(begin(admin, key).scanLocks(rows).getLocksList()).isEmpty();
+    assertThat(read(admin, key)).isPresent();
+  }
+
+  @Test
+  void catalogRevealsNoRowsWithoutSelect() {
+    Table<Row> table = create(adminDatabase, "hr.pins");
+    table.insertAll(List.of(row(31337).with("v", 4711L), row(31338).with("v", 4711L)));
+    grant("own", "", ALL);
+    assertThatThrownBy(() -> adminDatabase.catalog().addUniqueIndex("hr.pins", "by_v", "v"))
+        .hasMessageContainingAll("31337", "4711");
+
+    assertThat(
+            client
+                .await(
+                    client
+                        .snapshotAt(now())
+                        .scan(MetaKeys.endedJobs(), MetaKeys.endOf(MetaKeys.endedJobs()), 999))
+                .pairs())
+        .isNotEmpty()
+        .extracting(pair -> pair.value().toUtf8())
+        .noneMatch(record -> record.contains("31337") || record.contains("4711"));
+    assertDenied(() -> read(client, MetaKeys.statistics(secret.tableId())), "SELECT");
+    Bytes parts = MetaKeys.fillParts();
+    assertDenied(
+        () -> client.await(client.snapshotAt(now()).scan(parts, MetaKeys.endOf(parts), 9)),
+        "ADMIN");
+  }
+
+  @Test
+  void grantDoesNotCoverATableThatWasDroppedBeforeIt() {
+    Bytes known = keyIn(create(adminDatabase, "again.known"), 1);
+    Bytes unknown = keyIn(create(adminDatabase, "again.unknown"), 1);
+    grant("again", "known", "SELECT");
+    adminDatabase.catalog().dropTable("again.known");
+    adminDatabase.catalog().dropTable("again.unknown");
+    grant("again", "", "SELECT");
+
+    assertThat(read(client, known)).isPresent();
+    assertDenied(() -> read(client, unknown), "before the user had access");
   }
 
   @Test
@@ -425,6 +576,25 @@ class StoreGrantsIT {
     return admin.await(admin.timestamp());
   }
 
+  private RawTransaction begin(AsyncClient caller, Bytes primary) {
+    return new RawTransaction(caller, now().value(), primary);
+  }
+
+  private Optional<Bytes> read(AsyncClient caller, Bytes key) {
+    return caller.await(caller.snapshotAt(now()).get(key));
+  }
+
+  private static Bytes keyIn(Table<Row> table, long id) {
+    return Bytes.wrap(TableKeys.rowKey(table.schema().tableId(), id));
+  }
+
+  private static boolean reveals(Message response, Bytes key) {
+    return response
+        .toByteString()
+        .toString(StandardCharsets.ISO_8859_1)
+        .contains(wire(key).toString(StandardCharsets.ISO_8859_1));
+  }
+
   private void resolve(AsyncClient caller, long start, long commit) {
     call(
         caller,
@@ -437,24 +607,14 @@ class StoreGrantsIT {
                 .build());
   }
 
-  private <Q, R extends com.google.protobuf.Message> void call(
+  private <Q, R extends Message> R call(
       AsyncClient caller, RpcMethod<Q, R> method, Function<Context, Q> request) {
-    call(caller, method, request, secretRows.start());
+    return call(caller, method, request, secretRows.start());
   }
 
-  private <Q, R extends com.google.protobuf.Message> void call(
+  private <Q, R extends Message> R call(
       AsyncClient caller, RpcMethod<Q, R> method, Function<Context, Q> request, Bytes key) {
-    RegionRequest<Q, R> routed =
-        new RegionRequest<>(
-            method,
-            request::apply,
-            response -> {
-              var field = response.getDescriptorForType().findFieldByName("region_error");
-              return response.hasField(field)
-                  ? Optional.of((io.arrowraft.proto.errorpb.Error) response.getField(field))
-                  : Optional.empty();
-            });
-    caller.await(caller.transactions().call(key, routed));
+    return RawTransaction.call(caller, method, request, key);
   }
 
   private static Table<Row> create(Database in, String name) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * The port through which a store applies the grants of SQL users. A future fails with {@link
@@ -19,6 +20,25 @@ public interface GrantAuthority {
 
     public Denial(String message) {
       super(message, null, false, false);
+    }
+  }
+
+  /**
+   * The status of the transaction that has locked a key.
+   *
+   * @param commitTs 0 unless the state is {@code COMMITTED}
+   */
+  record LockStatus(State state, long commitTs) {
+    /** What the caller may do with the lock. */
+    public enum State {
+      /** The caller must retry its request. */
+      ALIVE,
+      /** The transaction can commit only after the caller's snapshot. */
+      PUSHED,
+      /** The lock is pessimistic and can be released. */
+      ABANDONED,
+      COMMITTED,
+      ROLLED_BACK
     }
   }
 
@@ -55,4 +75,21 @@ public interface GrantAuthority {
    * @return the commit timestamp, 0 if it was rolled back, or empty if it is still undecided
    */
   CompletableFuture<OptionalLong> outcome(Bytes primary, long startTs);
+
+  /** Like {@link #outcome}, but treats the transaction as expired. */
+  CompletableFuture<OptionalLong> decide(Bytes primary, long startTs);
+
+  /**
+   * Checks the transaction that has locked a key, as a client does that has encountered the lock.
+   * If the lock no longer exists, the state is {@code ALIVE}.
+   *
+   * @param callerTs the caller's read timestamp, or 0 for a writer
+   */
+  CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs);
+
+  /** Resolves, or waits for, the locks in a range whose transactions started by {@code maxTs}. */
+  CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, long maxTs);
+
+  /** Returns a predicate for the keys that a response may reveal to a user. */
+  CompletableFuture<Predicate<Bytes>> visibleKeys(String user);
 }

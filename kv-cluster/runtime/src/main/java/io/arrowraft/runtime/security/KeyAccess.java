@@ -13,8 +13,14 @@ public record KeyAccess(Kind kind, Bytes key, Bytes end, Bytes value) {
   /** The operations that grants distinguish. */
   public enum Kind {
     READ,
-    /** Lists locks, which reveals keys but no values. */
+    /** Reads the values that the user's own transaction has flushed. */
+    READ_FLUSHED,
+    /** Lists locks. The store omits those whose keys the user may not read. */
     LIST_LOCKS,
+    /** Checks the status of a transaction on a key, which shows whether the key was written. */
+    CHECK_STATUS,
+    /** Splits a region at a key, after which the region sizes show how many keys precede it. */
+    SPLIT,
     /** Writes a key, and fails if it exists. */
     INSERT,
     /** Writes a key, in a request that the store can restrict to keys that do not exist. */

@@ -1,5 +1,6 @@
 package io.arrowraft.server.grants;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.arrowraft.keys.Bytes;
@@ -7,7 +8,11 @@ import io.arrowraft.proto.grants.DelegatedRequest;
 import io.arrowraft.proto.grants.DelegatedResponse;
 import io.arrowraft.proto.grants.GrantsGrpc;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusRequest;
+import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
+import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
+import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanLockResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
@@ -24,21 +29,29 @@ import io.arrowraft.runtime.security.KeyAccess;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
+import io.arrowraft.storage.mvcc.Lock;
+import io.arrowraft.storage.txn.LockOwner;
+import io.arrowraft.storage.txn.TxnError;
+import io.arrowraft.storage.txn.TxnResult;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Wraps a store's services, so that they serve a client only within the grants of its user. */
 public final class GrantGuard {
   /** Wraps nothing, for stores that do not enforce grants. */
   public static final GrantGuard NONE = new GrantGuard(null, null);
 
+  private static final Logger LOG = LoggerFactory.getLogger(GrantGuard.class);
   private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(2);
   private static final RequestAccesses ACCESSES = new RequestAccesses();
   private static final RpcMethod<DelegatedRequest, DelegatedResponse> RESERVE =
@@ -59,6 +72,64 @@ public final class GrantGuard {
     return authority == null || call.caller().may(Role.ADMINISTRATOR)
         ? Optional.empty()
         : Optional.of(authority);
+  }
+
+  /**
+   * Returns the authority that must verify the outcomes that a caller reports. An administrator is
+   * not exempt, because it may have taken the outcome from a lock that another user forged.
+   */
+  public Optional<GrantAuthority> verifierOf(RpcCall call) {
+    return Optional.ofNullable(authority).filter(any -> !call.caller().may(Role.MEMBER));
+  }
+
+  /** Returns the {@link LockOwner#user} of a caller. */
+  public Bytes ownerOf(RpcCall call) {
+    return authorityOver(call).isEmpty() ? Bytes.EMPTY : Bytes.ofUtf8(user(call));
+  }
+
+  /**
+   * Runs a transaction command for a caller. If the command depends on the outcome of another key,
+   * determines that outcome, and runs the command again if it agrees.
+   */
+  public <V> CompletableFuture<TxnResult<V>> asOwner(
+      RpcCall call, Function<Optional<LockOwner>, CompletableFuture<TxnResult<V>>> command) {
+    if (authority == null) {
+      return command.apply(Optional.empty());
+    }
+    Function<Optional<Bytes>, CompletableFuture<TxnResult<V>>> run =
+        confirmed -> command.apply(Optional.of(new LockOwner(ownerOf(call), confirmed)));
+    return run.apply(Optional.empty())
+        .thenCompose(
+            result ->
+                result instanceof TxnResult.Failure<V> failure
+                        && failure.errors().get(0) instanceof TxnError.Unconfirmed open
+                    ? confirm(open, () -> run.apply(Optional.of(open.locked().lock().primary())))
+                    : CompletableFuture.completedFuture(result));
+  }
+
+  private <V> CompletableFuture<TxnResult<V>> confirm(
+      TxnError.Unconfirmed open, Supplier<CompletableFuture<TxnResult<V>>> confirmed) {
+    Lock lock = open.locked().lock();
+    return authority
+        .decide(lock.primary(), lock.startTs())
+        .exceptionally(
+            failure -> {
+              throw RegionErrors.serverIsBusy(
+                  BusyCause.DEPENDENCY_UNAVAILABLE,
+                  "the outcome of a transaction cannot be verified");
+            })
+        .thenCompose(
+            outcome -> {
+              if (outcome.equals(OptionalLong.of(open.commitTs()))) {
+                return confirmed.get();
+              }
+              TxnError error =
+                  outcome.orElse(0) == 0
+                      ? open
+                      : new TxnError.Committed(
+                          lock.startTs(), outcome.getAsLong(), open.locked().key());
+              return CompletableFuture.completedFuture(new TxnResult.Failure<>(List.of(error)));
+            });
   }
 
   /** Returns the service that changes the catalog on behalf of restricted users. */
@@ -118,7 +189,7 @@ public final class GrantGuard {
               authorityOver(call).isEmpty()
                   ? binding.stream().accept(responses, call)
                   : new PermittedMessages<>(
-                      binding.stream().accept(responses, call),
+                      binding.stream().accept(new ResponsesWithoutKeys<>(responses), call),
                       responses,
                       message ->
                           once(
@@ -135,6 +206,55 @@ public final class GrantGuard {
       auditCatalogChanges(request, call);
       return binding.unary().handle(request, call);
     }
+    return permitted(binding, request, call)
+        .thenCompose(
+            response ->
+                HiddenKeys.mayApplyTo((Message) response)
+                    ? once(
+                        withoutHiddenKeys(request, (Message) response, call),
+                        binding.method(),
+                        call,
+                        shown -> CompletableFuture.completedFuture(like(response, shown)))
+                    : CompletableFuture.completedFuture(response));
+  }
+
+  /** Removes keys from a response, and does the work for which the client would need them. */
+  private CompletableFuture<Message> withoutHiddenKeys(
+      Object request, Message response, RpcCall call) {
+    return authority
+        .visibleKeys(user(call))
+        .thenApply(HiddenKeys::new)
+        .thenCompose(
+            hidden -> {
+              if (request instanceof ScanLockRequest scan
+                  && response instanceof ScanLockResponse found
+                  && hidesLockedKeys(hidden, found)) {
+                return authority
+                    .resolveLocks(
+                        RequestAccesses.bytes(scan.getStartKey()),
+                        RequestAccesses.bytes(scan.getEndKey()),
+                        scan.getMaxVersion())
+                    .thenApply(resolved -> ScanLockResponse.getDefaultInstance());
+              }
+              if (response instanceof CheckTxnStatusResponse status
+                  && hidden.hidesSecondaries(status.getLockInfo())) {
+                LockInfo lock = status.getLockInfo();
+                return authority
+                    .outcome(RequestAccesses.bytes(lock.getKey()), lock.getLockVersion())
+                    .thenApply(recovered -> hidden.removeFrom(response));
+              }
+              return CompletableFuture.completedFuture(hidden.removeFrom(response));
+            });
+  }
+
+  private static boolean hidesLockedKeys(HiddenKeys hidden, ScanLockResponse found) {
+    return found.getError().hasLocked()
+        ? !hidden.shows(found.getError().getLocked().getKey())
+        : !found.getLocksList().stream().map(LockInfo::getKey).allMatch(hidden::shows);
+  }
+
+  private <Q, R> CompletionStage<R> permitted(
+      RpcService.Binding<Q, R> binding, Q request, RpcCall call) {
     RpcMethod<Q, R> method = binding.method();
     long startTs =
         request instanceof PrewriteRequest prewrite && prewrite.getForUpdateTs() == 0
@@ -143,6 +263,21 @@ public final class GrantGuard {
     CompletableFuture<Map<Bytes, Denial>> decision =
         authority.check(user(call), ACCESSES.of(request), startTs);
     if (request instanceof CheckTxnStatusRequest check) {
+      Optional<ByteString> locked = HiddenKeys.lockedKeyOf(check.getPrimaryKey());
+      if (locked.isPresent()) {
+        return once(
+            decision.thenCompose(
+                permitted ->
+                    authority.statusOfLock(
+                        RequestAccesses.bytes(locked.get()),
+                        check.getLockTs(),
+                        check.getCallerStartTs())),
+            method,
+            call,
+            status ->
+                CompletableFuture.completedFuture(
+                    like(emptyResponse(method), HiddenKeys.response(check, status))));
+      }
       return once(
           decision.thenCompose(permitted -> harmless(check)),
           method,
@@ -230,8 +365,10 @@ public final class GrantGuard {
     if (failure instanceof Denial) {
       return CompletableFuture.failedFuture(call.deny(method.fullName(), failure.getMessage()));
     }
-    String reason = "the grants cannot be read from the catalog: " + failure.getMessage();
-    Message empty = (Message) method.responses().decode(new ByteArrayInputStream(new byte[0]));
+    // The message of the failure can name keys that the user may not read.
+    LOG.debug("Failed to apply the grants to a request: method={}", method.fullName(), failure);
+    String reason = "the grants cannot be read from the catalog, or a lock cannot be resolved yet";
+    Message empty = (Message) emptyResponse(method);
     FieldDescriptor field = empty.getDescriptorForType().findFieldByName("region_error");
     if (field == null || method.kind() != RpcMethod.Kind.UNARY) {
       return CompletableFuture.failedFuture(
@@ -239,6 +376,10 @@ public final class GrantGuard {
     }
     Message busy = RegionErrors.serverIsBusy(BusyCause.DEPENDENCY_UNAVAILABLE, reason).error();
     return CompletableFuture.completedFuture((R) empty.toBuilder().setField(field, busy).build());
+  }
+
+  private static <R> R emptyResponse(RpcMethod<?, R> method) {
+    return method.responses().decode(new ByteArrayInputStream(new byte[0]));
   }
 
   private static String user(RpcCall call) {

@@ -75,19 +75,21 @@ final class RequestAccesses {
     addReads();
     addWrites();
     addRaw();
-    // These resolve the locks of other transactions, whose primary key may be in any table.
-    // GrantGuard and ResolveLockRequests keep them from changing a transaction's outcome.
-    fixed(
-        Kind.NONE,
+    // These resolve the locks of other transactions. GrantGuard and ResolveLockRequests keep them
+    // from changing a transaction's outcome.
+    fixed(Kind.NONE, ResolveLockRequest.class, PessimisticRollbackRequest.class);
+    add(
         CheckTxnStatusRequest.class,
-        CheckSecondaryLocksRequest.class,
-        ResolveLockRequest.class,
-        PessimisticRollbackRequest.class);
+        check -> {
+          ByteString key = check.getPrimaryKey();
+          return keys(Kind.CHECK_STATUS, List.of(HiddenKeys.lockedKeyOf(key).orElse(key)));
+        });
+    add(CheckSecondaryLocksRequest.class, check -> keys(Kind.CHECK_STATUS, check.getKeysList()));
+    add(SplitRegionRequest.class, RequestAccesses::splits);
     // The keys of a copied or ingested file were checked during its upload.
     fixed(Kind.NONE, IngestRequest.class, MultiIngestRequest.class, CopyToReplicasRequest.class);
     fixed(
         Kind.NONE,
-        SplitRegionRequest.class,
         StoreSafeTSRequest.class,
         GetHealthFeedbackRequest.class,
         BroadcastTxnStatusRequest.class,
@@ -107,7 +109,7 @@ final class RequestAccesses {
     add(GetRequest.class, get -> keys(Kind.READ, List.of(get.getKey())));
     add(BatchGetRequest.class, get -> keys(Kind.READ, get.getKeysList()));
     add(MvccGetByKeyRequest.class, get -> keys(Kind.READ, List.of(get.getKey())));
-    add(BufferBatchGetRequest.class, get -> keys(Kind.READ, get.getKeysList()));
+    add(BufferBatchGetRequest.class, get -> keys(Kind.READ_FLUSHED, get.getKeysList()));
     add(
         ScanRequest.class,
         scan ->
@@ -125,7 +127,7 @@ final class RequestAccesses {
         ReadIndexRequest.class,
         read ->
             read.getRangesList().stream()
-                .map(each -> range(Kind.LIST_LOCKS, each.getStartKey(), each.getEndKey()))
+                .map(each -> range(Kind.READ, each.getStartKey(), each.getEndKey()))
                 .toList());
     add(Request.class, plan -> ranges(plan.getRangesList()));
     add(
@@ -232,6 +234,18 @@ final class RequestAccesses {
       accesses.add(new KeyAccess(kind, key, key.next(), value));
     }
     return accesses;
+  }
+
+  @SuppressWarnings("deprecation") // Older clients send only split_key.
+  private static List<KeyAccess> splits(SplitRegionRequest split) {
+    // A raw split key is not encoded, so it can be inside any table.
+    return split.getIsRawKv()
+        ? List.of(KeyAccess.outsideTables(Kind.SPLIT))
+        : keys(
+            Kind.SPLIT,
+            split.getSplitKeysCount() == 0
+                ? List.of(split.getSplitKey())
+                : split.getSplitKeysList());
   }
 
   static boolean isMetadata(Mutation mutation) {

@@ -24,6 +24,7 @@ import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.ReadViews;
 import io.arrowraft.server.txn.ReplicaReads;
 import io.arrowraft.server.txn.SnapshotReads;
+import io.arrowraft.server.txn.TimestampSync;
 import io.arrowraft.storage.mvcc.ChangeScan;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccChange;
@@ -54,6 +55,7 @@ final class ChangeRequests {
   private final RequestResponder responder;
   private final SnapshotReads reads;
   private final MemoryLocks memoryLocks;
+  private final TimestampSync sync;
   private final RecentChanges recent;
 
   ChangeRequests(
@@ -61,11 +63,13 @@ final class ChangeRequests {
       RequestResponder responder,
       SnapshotReads reads,
       MemoryLocks memoryLocks,
+      TimestampSync sync,
       RecentChanges recent) {
     this.gate = gate;
     this.responder = responder;
     this.reads = reads;
     this.memoryLocks = memoryLocks;
+    this.sync = sync;
     this.recent = recent;
   }
 
@@ -91,27 +95,42 @@ final class ChangeRequests {
                               "Change queries require isolation level SI."))
                   // Do not read values from locks, because a lock has no commit timestamp.
                   .withoutAccessLocks();
-          memoryLocks.observeRead(view.readTs());
-          Optional<LockedKey> blocking = memoryLocks.blocking(wanted.start(), wanted.end(), view);
-          if (blocking.isPresent()) {
-            return CompletableFuture.completedFuture(locked(List.of(blocking.get())));
-          }
-          long bytesMax = Math.min(PAGE_BYTES_MAX, gate.responseBytesMax());
-          return reads.read(
-              region,
-              call,
-              () ->
-                  ReplicaReads.describeRanges(
-                      List.of(new KeyRange(wanted.start(), wanted.end())), view),
-              snapshot ->
-                  response(
-                      ChangeReads.read(
-                          snapshot,
-                          wanted,
-                          view,
-                          bytesMax,
-                          range -> recent.changedKeys(snapshot, range, wanted.wanted()))));
+          return sync.seal(view.readTs())
+              .thenCompose(
+                  issued -> {
+                    if (!issued) {
+                      throw new InvalidStoreRequestException(
+                          "The end timestamp "
+                              + Timestamps.describe(view.readTs())
+                              + " of a change query is in the future, so more changes can commit"
+                              + " before it. Use a timestamp from the placement driver.");
+                    }
+                    return read(region, call, wanted, view);
+                  });
         });
+  }
+
+  private CompletionStage<ScanChangesResponse> read(
+      RegionContext region, RpcCall call, ChangeReads.Request wanted, ReadView view) {
+    KeyRange keys = new KeyRange(wanted.start(), wanted.end());
+    memoryLocks.observeRead(view.readTs());
+    Optional<LockedKey> blocking = memoryLocks.blockingSealed(keys, view);
+    if (blocking.isPresent()) {
+      return CompletableFuture.completedFuture(locked(List.of(blocking.get())));
+    }
+    long bytesMax = Math.min(PAGE_BYTES_MAX, gate.responseBytesMax());
+    return reads.read(
+        region,
+        call,
+        () -> ReplicaReads.describeSealed(keys, view),
+        snapshot ->
+            response(
+                ChangeReads.read(
+                    snapshot,
+                    wanted,
+                    view,
+                    bytesMax,
+                    range -> recent.changedKeys(snapshot, range, wanted.wanted()))));
   }
 
   private ChangeReads.Request wanted(ScanChangesRequest request) {

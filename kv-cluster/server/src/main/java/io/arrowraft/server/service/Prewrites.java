@@ -40,7 +40,7 @@ final class Prewrites {
    * Returns whether the request is for async or one-phase commit, where the store chooses the
    * commit timestamp.
    */
-  static boolean wantsEarlyCommit(PrewriteRequest request) {
+  private static boolean wantsEarlyCommit(PrewriteRequest request) {
     return request.getUseAsyncCommit() || request.getTryOnePc();
   }
 

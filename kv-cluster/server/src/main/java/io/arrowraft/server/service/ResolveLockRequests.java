@@ -52,7 +52,7 @@ final class ResolveLockRequests {
         () -> {
           RegionContext region = gate.admit(request, request.getContext(), call);
           boolean byKeys = request.getKeysCount() > 0 && request.getTxnInfosCount() == 0;
-          Optional<GrantAuthority> authority = grants.authorityOver(call);
+          Optional<GrantAuthority> authority = grants.verifierOf(call);
           if (authority.isPresent()) {
             List<Bytes> keys = byKeys ? gate.lockable(request.getKeysList()) : List.of();
             return locks

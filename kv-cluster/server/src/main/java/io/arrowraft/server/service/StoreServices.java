@@ -126,7 +126,7 @@ public final class StoreServices implements AutoCloseable {
         new LockQueues(
             schedulerLoop, time, deadlocks, config.lockWaits().waitersMax(), environment.meters());
     regions.observers().register(lockQueues);
-    this.commands = new TxnCommands(scheduler, memoryLocks, lockQueues::released);
+    this.commands = new TxnCommands(scheduler, memoryLocks, served.grants(), lockQueues::released);
     this.counters = new CoprocessorCounters(environment.meters());
     this.columnar = newColumnarTier(environment, served, config.columnar(), schedulerLoop);
     this.activity = StoreActivity.of(environment, regions, config.slowRequest());
@@ -137,12 +137,19 @@ public final class StoreServices implements AutoCloseable {
     RequestResponder responder = new RequestResponder(environment.faults(), maxTsLimit);
     RegionLockResolver locks = new RegionLockResolver(reads, commands, time);
     LargeScans largeScans = new LargeScans(regions);
+    TimestampSync sync = new TimestampSync(regions, memoryLocks, timestamps);
     TikvService tikv =
         new TikvService(
             new TxnReadRequests(
-                gate, responder, reads, memoryLocks, scanBuffers(config), largeScans, time),
-            new TxnWriteRequests(
-                gate, responder, commands, new TimestampSync(regions, memoryLocks, timestamps)),
+                gate,
+                responder,
+                reads,
+                memoryLocks,
+                scanBuffers(config),
+                largeScans,
+                time,
+                served.grants()),
+            new TxnWriteRequests(gate, responder, commands, sync),
             new PessimisticRequests(
                 gate, responder, commands, locks, lockQueues, config.lockWaits(), time),
             new ResolveLockRequests(gate, responder, commands, locks, served.grants()),
@@ -158,7 +165,7 @@ public final class StoreServices implements AutoCloseable {
     this.services =
         List.of(
             tikv.bind(activity, memory, batchStreams, served.grants()),
-            new ChangeRequests(gate, responder, reads, memoryLocks, recentChanges)
+            new ChangeRequests(gate, responder, reads, memoryLocks, sync, recentChanges)
                 .bind(activity.slowLog(), memory),
             activity.service(environment.loops().newPool("activity", 1, ACTIVITY_REQUESTS_MAX)));
   }

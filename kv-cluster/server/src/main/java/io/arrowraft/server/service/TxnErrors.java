@@ -157,6 +157,17 @@ final class TxnErrors {
           + " is not after start timestamp "
           + Long.toUnsignedString(invalid.startTs());
     }
+    if (error instanceof TxnError.NotOwner foreign) {
+      return "Key %s was locked for transaction %s by another user. All processes of a transaction must use certificates with the same common name."
+          .formatted(foreign.key(), Long.toUnsignedString(foreign.startTs()));
+    }
+    if (error instanceof TxnError.Unconfirmed open) {
+      return "Key %s cannot be %s, because the primary key of transaction %s does not have that outcome. Finish the primary key first."
+          .formatted(
+              open.locked().key(),
+              open.commitTs() == 0 ? "rolled back" : "committed",
+              Long.toUnsignedString(open.locked().lock().startTs()));
+    }
     return error.toString();
   }
 

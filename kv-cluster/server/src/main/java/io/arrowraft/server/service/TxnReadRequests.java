@@ -22,6 +22,7 @@ import io.arrowraft.proto.kvrpcpb.ScanRequest;
 import io.arrowraft.proto.kvrpcpb.ScanResponse;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.txn.LockInfos;
 import io.arrowraft.server.txn.MemoryLocks;
@@ -56,6 +57,7 @@ final class TxnReadRequests {
   private final ScanBuffers buffers;
   private final LargeScans largeScans;
   private final TimeSource time;
+  private final GrantGuard grants;
 
   TxnReadRequests(
       RequestGate gate,
@@ -64,7 +66,8 @@ final class TxnReadRequests {
       MemoryLocks memoryLocks,
       ScanBuffers buffers,
       LargeScans largeScans,
-      TimeSource time) {
+      TimeSource time,
+      GrantGuard grants) {
     this.gate = gate;
     this.responder = responder;
     this.reads = reads;
@@ -72,6 +75,7 @@ final class TxnReadRequests {
     this.buffers = buffers;
     this.largeScans = largeScans;
     this.time = time;
+    this.grants = grants;
   }
 
   CompletionStage<GetResponse> get(GetRequest request, RpcCall call) {
@@ -176,7 +180,12 @@ final class TxnReadRequests {
               call,
               snapshot -> {
                 TxnReads.Read<List<ScanEntry>> read =
-                    TxnReads.flushed(snapshot, keys, request.getVersion(), gate.responseBytesMax());
+                    TxnReads.flushed(
+                        snapshot,
+                        keys,
+                        request.getVersion(),
+                        grants.ownerOf(call),
+                        gate.responseBytesMax());
                 return BufferBatchGetResponse.newBuilder()
                     .addAllPairs(pairs(read.result(), false))
                     .setExecDetailsV2(cost(read.cost()))

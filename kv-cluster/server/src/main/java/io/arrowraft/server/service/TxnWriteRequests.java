@@ -35,6 +35,8 @@ import io.arrowraft.storage.txn.CheckTxnStatus;
 import io.arrowraft.storage.txn.Cleanup;
 import io.arrowraft.storage.txn.Command;
 import io.arrowraft.storage.txn.Commit;
+import io.arrowraft.storage.txn.Flush;
+import io.arrowraft.storage.txn.Prewrite;
 import io.arrowraft.storage.txn.Rollback;
 import io.arrowraft.storage.txn.TxnError;
 import io.arrowraft.storage.txn.TxnHeartBeat;
@@ -47,6 +49,12 @@ import java.util.function.Function;
 
 /** Handles transactional requests that may write, such as prewrite, commit and rollback. */
 final class TxnWriteRequests {
+  /**
+   * How far a trusted client can commit below a read that does not seal its timestamp. It limits
+   * the timestamps that a store fetches for such clients to about ten per second.
+   */
+  private static final long TRUSTED_SEAL_LAG_MILLIS = 100;
+
   private final RequestGate gate;
   private final RequestResponder responder;
   private final TxnCommands commands;
@@ -61,46 +69,66 @@ final class TxnWriteRequests {
   }
 
   CompletionStage<PrewriteResponse> prewrite(PrewriteRequest request, RpcCall call) {
-    return Prewrites.wantsEarlyCommit(request)
-        ? sync.ensure(request.getContext().getRegionId())
-            .thenCompose(settled -> prewriteNow(request, call))
-        : prewriteNow(request, call);
-  }
-
-  private CompletionStage<PrewriteResponse> prewriteNow(PrewriteRequest request, RpcCall call) {
-    return run(
-        request.getContext(),
-        request,
-        call,
+    return responder.respond(
         ErrorResponseFactory.transactional(
             error -> PrewriteResponse.newBuilder().setRegionError(error).build(),
             error -> PrewriteResponse.newBuilder().addErrors(error).build()),
-        () -> Prewrites.command(request, gate, call),
-        result ->
-            PrewriteResponse.newBuilder()
-                .setMinCommitTs(result.minCommitTs())
-                .setOnePcCommitTs(result.onePhaseCommitTs())
-                .build(),
-        errors ->
-            PrewriteResponse.newBuilder()
-                .addAllErrors(errors.stream().map(TxnErrors::keyError).toList())
-                .build());
+        () -> {
+          RegionContext region = gate.admit(request, request.getContext(), call);
+          Prewrite prewrite = Prewrites.command(request, gate, call);
+          return aboveReads(region, prewrite, prewrite, request, call)
+              .thenApply(
+                  result ->
+                      response(
+                          result,
+                          done ->
+                              PrewriteResponse.newBuilder()
+                                  .setMinCommitTs(done.minCommitTs())
+                                  .setOnePcCommitTs(done.onePhaseCommitTs())
+                                  .build(),
+                          errors ->
+                              PrewriteResponse.newBuilder().addAllErrors(all(errors)).build()));
+        });
   }
 
   CompletionStage<FlushResponse> flush(FlushRequest request, RpcCall call) {
-    return run(
-        request.getContext(),
-        request,
-        call,
+    return responder.respond(
         ErrorResponseFactory.transactional(
             error -> FlushResponse.newBuilder().setRegionError(error).build(),
             error -> FlushResponse.newBuilder().addErrors(error).build()),
-        () -> Prewrites.flush(request, gate),
-        result -> FlushResponse.getDefaultInstance(),
-        errors ->
-            FlushResponse.newBuilder()
-                .addAllErrors(errors.stream().map(TxnErrors::keyError).toList())
-                .build());
+        () -> {
+          RegionContext region = gate.admit(request, request.getContext(), call);
+          Flush flush = Prewrites.flush(request, gate);
+          return aboveReads(region, flush, flush.prewrite(), request, call)
+              .thenApply(
+                  result ->
+                      response(
+                          result,
+                          done -> FlushResponse.getDefaultInstance(),
+                          errors -> FlushResponse.newBuilder().addAllErrors(all(errors)).build()));
+        });
+  }
+
+  /**
+   * Runs a command that prewrites, so that its locks cannot commit below a read that missed them.
+   */
+  private CompletionStage<TxnResult<Prewrite.Result>> aboveReads(
+      RegionContext region,
+      Command<Prewrite.Result> command,
+      Prewrite prewrite,
+      Message request,
+      RpcCall call) {
+    boolean restricted = commands.grants().authorityOver(call).isPresent();
+    Runnable withdraw = commands.memoryLocks().announce(prewrite, restricted);
+    return CompletableFuture.completedFuture(region.regionId())
+        .thenCompose(sync::ensure)
+        .thenCompose(
+            synced ->
+                restricted || prewrite.commitMode().isTwoPhase()
+                    ? sync.sealReads(prewrite.startTs(), restricted ? 0 : TRUSTED_SEAL_LAG_MILLIS)
+                    : CompletableFuture.completedFuture(null))
+        .thenCompose(ready -> commands.submit(region, command, request.getSerializedSize(), call))
+        .whenComplete((result, failure) -> withdraw.run());
   }
 
   CompletionStage<CommitResponse> commit(CommitRequest request, RpcCall call) {
@@ -309,5 +337,9 @@ final class TxnWriteRequests {
 
   private static KeyError first(List<TxnError> errors) {
     return TxnErrors.keyError(errors.get(0));
+  }
+
+  private static List<KeyError> all(List<TxnError> errors) {
+    return errors.stream().map(TxnErrors::keyError).toList();
   }
 }

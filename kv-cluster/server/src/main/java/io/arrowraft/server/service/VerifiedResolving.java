@@ -3,7 +3,6 @@ package io.arrowraft.server.service;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
-import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.security.GrantAuthority;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
@@ -21,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Resolves locks for a client that is restricted by grants. The locks may be in any table, so the
- * store leaves those whose primary key does not confirm the outcome that the client reports.
+ * Resolves locks on a store that enforces grants. The locks may be in any table, so the store
+ * leaves those whose primary key does not confirm the outcome that the client reports.
  *
  * @param statuses maps each start timestamp to the reported commit timestamp, or to 0
  */
@@ -68,8 +67,7 @@ record VerifiedResolving(Map<Long, Long> statuses, KeyRange range, GrantAuthorit
               if (failure != null) {
                 throw RegionErrors.serverIsBusy(
                     BusyCause.DEPENDENCY_UNAVAILABLE,
-                    "the outcome of a transaction cannot be verified: "
-                        + Async.cause(failure).getMessage());
+                    "the outcome of a transaction cannot be verified");
               }
               return locks.stream()
                   .filter(locked -> isReported(locked, outcomes.get(Owner.of(locked)).join()))

@@ -111,7 +111,7 @@ public final class TimestampResolver {
     KeyRange plain =
         new KeyRange(
             Memcomparable.lowerBound(stored.start()), Memcomparable.lowerBound(stored.end()));
-    byte[] readDescription = ReplicaReads.describeRanges(List.of(plain), ReadView.at(timestamp));
+    byte[] readDescription = ReplicaReads.describeSealed(plain, ReadView.at(timestamp));
     // Always check the local in-memory locks, because this replica may become the leader before the
     // snapshot is taken.
     Optional<byte[]> blocking = guard.check(readDescription);
@@ -147,7 +147,7 @@ public final class TimestampResolver {
       for (boolean more = locks.seekToFirst(); more; more = locks.next()) {
         Lock lock = Lock.decode(locks.value());
         if (reader.checkLock(MvccKeys.decode(locks.key()), lock) == ReadView.Verdict.BLOCKED) {
-          long blocksFrom = Timestamps.max(lock.startTs(), lock.minCommitTs());
+          long blocksFrom = Timestamps.max(lock.startTs(), lock.earliestCommitTs());
           reader = ReadView.at(blocksFrom == 0 ? 0 : blocksFrom - 1);
         }
       }

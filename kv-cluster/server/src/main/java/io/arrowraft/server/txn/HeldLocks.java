@@ -39,6 +39,20 @@ final class HeldLocks implements CommandMemoryLocks {
     return taken.lock();
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Fails like {@link #hold}, but with an error that clients without async commit also retry.
+   */
+  @Override
+  public long sealedTs() {
+    if (memoryLocks.isSynced(regionId, term, version)) {
+      return memoryLocks.sealedTs();
+    }
+    throw RegionErrors.staleCommand(
+        "the new leader of region " + regionId + " has not fetched a timestamp yet");
+  }
+
   @Override
   public void release() {
     held.forEach(MemoryLocks.Held::close);

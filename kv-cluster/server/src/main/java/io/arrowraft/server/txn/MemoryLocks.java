@@ -1,11 +1,13 @@
 package io.arrowraft.server.txn;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.runtime.Invariant;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.ReadView;
+import io.arrowraft.storage.txn.Prewrite;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -26,12 +28,24 @@ import java.util.function.Predicate;
  * is applied. Whichever runs second observes the first: either the transaction commits after the
  * read timestamp, or the reader sees the lock in memory or in its snapshot.
  *
+ * <p>In a two-phase commit, the client chooses the commit timestamp, so the store can only enforce
+ * a lower limit: the sealed timestamp at the time of the prewrite. The same ordering applies. A
+ * reader seals its timestamp and then checks the pending prewrites, and a prewrite is registered
+ * before it reads the sealed timestamp. See decision record 0061.
+ *
  * <p>Thread-safe. This is one of the few structures that a store's threads share.
  */
 public final class MemoryLocks {
   private static final int SYNCED_MAX = 1 << 17;
 
   private final AtomicLong maxTimestamp = new AtomicLong();
+  private final AtomicLong sealedTs = new AtomicLong();
+
+  /** The pending prewrites of trusted clients, which block only reads that seal. */
+  private final PendingPrewrites trusted = new PendingPrewrites();
+
+  /** The pending prewrites of clients that grants restrict, which block every read. */
+  private final PendingPrewrites restricted = new PendingPrewrites();
 
   /**
    * For each region, the leader term and epoch version in which the maximum read timestamp was
@@ -121,6 +135,38 @@ public final class MemoryLocks {
   }
 
   /**
+   * Prevents locks that are prewritten from now on from committing at or below a timestamp.
+   *
+   * @param issuedTs must not be ahead of the placement driver, or a correct client could commit its
+   *     primary key at a timestamp that a secondary lock rejects
+   */
+  public void seal(long issuedTs) {
+    sealedTs.accumulateAndGet(issuedTs, Timestamps::max);
+  }
+
+  /** Returns the highest timestamp that was passed to {@link #seal}. */
+  public long sealedTs() {
+    return sealedTs.get();
+  }
+
+  /**
+   * Registers a prewrite before it is evaluated.
+   *
+   * @return the action to run once the prewrite is applied or has failed
+   */
+  public Runnable announce(Prewrite prewrite, boolean isRestricted) {
+    return (isRestricted ? restricted : trusted).add(prewrite, sealedTs());
+  }
+
+  /**
+   * Like {@link #blocking(Bytes, Bytes, ReadView)}, for a read that has sealed its timestamp. Such
+   * a read is also blocked by a pending prewrite whose locks could still commit below it.
+   */
+  public Optional<LockedKey> blockingSealed(KeyRange range, ReadView view) {
+    return trusted.blocking(range, view).or(() -> blocking(range.start(), range.end(), view));
+  }
+
+  /**
    * Locks a key in memory. The caller must hold the key's latch.
    *
    * @param lock builds the lock from the maximum timestamp; its minCommitTs must be greater than
@@ -156,7 +202,10 @@ public final class MemoryLocks {
   /** Returns the in-memory lock that blocks a read of a user key, if any. */
   public Optional<LockedKey> blocking(Bytes key, ReadView view) {
     Entry entry = entries.get(key);
-    return entry == null ? Optional.empty() : judge(key, entry, view);
+    Optional<LockedKey> held = entry == null ? Optional.empty() : judge(key, entry, view);
+    return held.isPresent() || restricted.isEmpty()
+        ? held
+        : restricted.blocking(KeyRange.point(key), view);
   }
 
   /**
@@ -165,6 +214,13 @@ public final class MemoryLocks {
    * @param end exclusive; empty for unbounded
    */
   public Optional<LockedKey> blocking(Bytes start, Bytes end, ReadView view) {
+    Optional<LockedKey> held = blockingHeld(start, end, view);
+    return held.isPresent() || restricted.isEmpty()
+        ? held
+        : restricted.blocking(new KeyRange(start, end), view);
+  }
+
+  private Optional<LockedKey> blockingHeld(Bytes start, Bytes end, ReadView view) {
     if (entries.isEmpty() || (!end.isEmpty() && start.compareTo(end) >= 0)) {
       return Optional.empty();
     }

@@ -45,7 +45,18 @@ public final class ReplicaReads implements ReadGuard {
    * against its in-memory locks.
    */
   public static byte[] describeRanges(List<KeyRange> ranges, ReadView view) {
-    ReadQuestion.Builder description = description(view);
+    return describeRanges(ranges, description(view));
+  }
+
+  /**
+   * Like {@link #describeRanges(List, ReadView)}, for a read whose timestamp the leader must also
+   * {@link MemoryLocks#seal}.
+   */
+  public static byte[] describeSealed(KeyRange range, ReadView view) {
+    return describeRanges(List.of(range), description(view).setSeals(true));
+  }
+
+  private static byte[] describeRanges(List<KeyRange> ranges, ReadQuestion.Builder description) {
     for (KeyRange range : ranges) {
       description.addRanges(
           ReadQuestion.Range.newBuilder()
@@ -86,9 +97,16 @@ public final class ReplicaReads implements ReadGuard {
         return blocking.map(ReplicaReads::response);
       }
     }
+    if (description.getSeals()) {
+      memoryLocks.seal(view.readTs());
+    }
     for (ReadQuestion.Range range : description.getRangesList()) {
+      Bytes start = bytes(range.getStart());
+      Bytes end = bytes(range.getEnd());
       Optional<LockedKey> blocking =
-          memoryLocks.blocking(bytes(range.getStart()), bytes(range.getEnd()), view);
+          description.getSeals()
+              ? memoryLocks.blockingSealed(new KeyRange(start, end), view)
+              : memoryLocks.blocking(start, end, view);
       if (blocking.isPresent()) {
         return blocking.map(ReplicaReads::response);
       }

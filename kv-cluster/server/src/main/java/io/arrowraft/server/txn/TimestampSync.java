@@ -1,5 +1,9 @@
 package io.arrowraft.server.txn;
 
+import io.arrowraft.keys.Timestamps;
+import io.arrowraft.runtime.Async;
+import io.arrowraft.server.region.BusyCause;
+import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
 import java.util.Optional;
@@ -12,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Synchronises the maximum read timestamp after a leader change or a merge. A newly fetched
  * timestamp is greater than that of every read served by earlier leaders (rule 36). This is done
- * lazily, on the first async or one-phase commit. Thread-safe.
+ * lazily, on the first prewrite. Every fetched timestamp is also sealed, which sets the commit
+ * floor of later locks (rule 32). Thread-safe.
  */
 public final class TimestampSync {
   private static final Logger LOG = LoggerFactory.getLogger(TimestampSync.class);
@@ -58,11 +63,54 @@ public final class TimestampSync {
             (timestamp, failure) -> {
               if (failure == null) {
                 memoryLocks.observeRead(timestamp);
+                memoryLocks.seal(timestamp);
                 memoryLocks.synced(regionId, term, version);
               } else {
                 LOG.debug(
                     "Failed to fetch a timestamp to sync max_ts: region={}", regionId, failure);
               }
+              return null;
+            });
+  }
+
+  /**
+   * Seals the timestamps of the reads so far, before a prewrite. The maximum read timestamp cannot
+   * be sealed itself, because a client may have read in the future.
+   *
+   * @param lagMillis how far the sealed timestamp may remain behind those reads
+   */
+  public CompletionStage<Void> sealReads(long startTs, long lagMillis) {
+    long sealedTs = memoryLocks.sealedTs();
+    long readTs = memoryLocks.maxTimestamp();
+    boolean covered =
+        !Timestamps.isAfter(readTs, Timestamps.max(sealedTs, startTs))
+            || Timestamps.physicalMillis(readTs) - Timestamps.physicalMillis(sealedTs) < lagMillis;
+    return covered ? CompletableFuture.completedFuture(null) : sealNow();
+  }
+
+  /** Seals a timestamp, and returns false if the placement driver has not reached it yet. */
+  public CompletionStage<Boolean> seal(long readTs) {
+    return isSealed(readTs)
+        ? CompletableFuture.completedFuture(true)
+        : sealNow().thenApply(fetched -> isSealed(readTs));
+  }
+
+  private boolean isSealed(long readTs) {
+    return !Timestamps.isAfter(readTs, memoryLocks.sealedTs());
+  }
+
+  private CompletionStage<Void> sealNow() {
+    return timestamps
+        .get()
+        .handle(
+            (timestamp, failure) -> {
+              if (failure != null) {
+                throw RegionErrors.serverIsBusy(
+                    BusyCause.DEPENDENCY_UNAVAILABLE,
+                    "the placement driver did not return a timestamp: "
+                        + Async.cause(failure).getMessage());
+              }
+              memoryLocks.seal(timestamp);
               return null;
             });
   }

@@ -14,6 +14,7 @@ import io.arrowraft.storage.txn.Command;
 import io.arrowraft.storage.txn.CommandOutcome;
 import io.arrowraft.storage.txn.Commit;
 import io.arrowraft.storage.txn.Flush;
+import io.arrowraft.storage.txn.LockOwner;
 import io.arrowraft.storage.txn.Modification;
 import io.arrowraft.storage.txn.PessimisticRollback;
 import io.arrowraft.storage.txn.Prewrite;
@@ -23,17 +24,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
  * Adapts a transaction command to the write scheduler.
  *
+ * @param owner empty if the store does not enforce grants
  * @param memoryLocks records the timestamps at which the command reads, while its latches are held
  * @param unlocked receives the keys that the command has unlocked
  */
 record TxnCommand<V>(
-    Command<V> command, long byteSize, MemoryLocks memoryLocks, Consumer<List<Bytes>> unlocked)
+    Command<V> command,
+    Optional<LockOwner> owner,
+    long byteSize,
+    MemoryLocks memoryLocks,
+    Consumer<List<Bytes>> unlocked)
     implements WriteCommand<TxnResult<V>> {
   TxnCommand {
     Objects.requireNonNull(command, "command");
@@ -78,7 +83,8 @@ record TxnCommand<V>(
     for (Bytes key : command.latchKeys()) {
       bounds.requireContains(Memcomparable.encode(key));
     }
-    lockingStartTs().ifPresent(snapshot::requireWritable);
+    // A command that takes locks must see the records of earlier rollbacks and conflicts.
+    command.lockingStartTs().ifPresent(snapshot::requireWritable);
     HeldLocks held =
         new HeldLocks(
             memoryLocks,
@@ -86,7 +92,10 @@ record TxnCommand<V>(
             snapshot.term(),
             snapshot.region().getRegionEpoch().getVersion());
     try (MvccReader reader = TxnReads.reader(snapshot)) {
-      CommandOutcome<V> outcome = command.evaluate(reader, held);
+      CommandOutcome<V> outcome =
+          owner.isEmpty()
+              ? command.evaluate(reader, held)
+              : owner.get().evaluate(command, reader, held);
       memoryLocks.observeRead(outcome.observedTs());
       WriteBatch batch = Modification.batchOf(outcome.modifications());
       List<Bytes> gone = unlockedBy(outcome.modifications());
@@ -101,22 +110,6 @@ record TxnCommand<V>(
       held.release();
       throw failure;
     }
-  }
-
-  /**
-   * Returns the start timestamp of a command that takes locks. It is checked against the GC safe
-   * point, because such a command must see the records of earlier rollbacks and conflicts.
-   */
-  private OptionalLong lockingStartTs() {
-    if (command instanceof Prewrite prewrite) {
-      return OptionalLong.of(prewrite.startTs());
-    }
-    if (command instanceof Flush flush) {
-      return OptionalLong.of(flush.prewrite().startTs());
-    }
-    return command instanceof AcquirePessimisticLocks locks
-        ? OptionalLong.of(locks.startTs())
-        : OptionalLong.empty();
   }
 
   private static List<Bytes> unlockedBy(List<Modification> modifications) {

@@ -2,6 +2,7 @@ package io.arrowraft.server.txn;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.storage.txn.Command;
 import io.arrowraft.storage.txn.TxnResult;
@@ -17,7 +18,10 @@ import java.util.function.Consumer;
  *     applied or has failed, and before other commands on these keys run
  */
 public record TxnCommands(
-    WriteScheduler scheduler, MemoryLocks memoryLocks, Consumer<List<Bytes>> unlocked) {
+    WriteScheduler scheduler,
+    MemoryLocks memoryLocks,
+    GrantGuard grants,
+    Consumer<List<Bytes>> unlocked) {
   public TxnCommands {
     Objects.requireNonNull(scheduler, "scheduler");
     Objects.requireNonNull(memoryLocks, "memoryLocks");
@@ -27,7 +31,10 @@ public record TxnCommands(
   /** Submits a command; see {@link WriteScheduler#submit}. */
   public <V> CompletableFuture<TxnResult<V>> submit(
       RegionContext request, Command<V> command, long byteSize, RpcCall call) {
-    return scheduler.submit(
-        request, new TxnCommand<>(command, byteSize, memoryLocks, unlocked), call);
+    return grants.asOwner(
+        call,
+        owner ->
+            scheduler.submit(
+                request, new TxnCommand<>(command, owner, byteSize, memoryLocks, unlocked), call));
   }
 }

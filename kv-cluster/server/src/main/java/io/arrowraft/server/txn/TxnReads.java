@@ -87,10 +87,11 @@ public final class TxnReads {
   /**
    * Reads the values that a pipelined transaction has flushed. Other keys are omitted.
    *
+   * @param owner the restricted user that must own the locks; empty to read any lock
    * @throws ResponseTooLargeException if the result exceeds {@code bytesMax}
    */
   public static Read<List<ScanEntry>> flushed(
-      RegionSnapshot snapshot, List<Bytes> keys, long startTs, long bytesMax) {
+      RegionSnapshot snapshot, List<Bytes> keys, long startTs, Bytes owner, long bytesMax) {
     RegionBounds bounds = RegionBounds.of(snapshot.region());
     List<ScanEntry> entries = new ArrayList<>();
     long bytes = 0;
@@ -98,7 +99,7 @@ public final class TxnReads {
       for (Bytes key : keys) {
         bounds.requireContains(Memcomparable.encode(key));
         Optional<Bytes> value = reader.flushed(key, startTs);
-        if (value.isPresent()) {
+        if (value.isPresent() && (owner.isEmpty() || reader.lock(key).owner().equals(owner))) {
           bytes += key.length() + (long) value.get().length();
           if (bytes > bytesMax) {
             throw new ResponseTooLargeException("buffer batch get", bytesMax);

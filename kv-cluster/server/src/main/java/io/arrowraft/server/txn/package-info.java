@@ -20,6 +20,8 @@
  *       holds the locks until it is applied or has definitely failed. It is rejected until the
  *       leader of a new term has synchronised the maximum with the placement driver (rules 35 and
  *       36).
+ *   <li>A two-phase lock records the sealed timestamp as its commit floor. Only a timestamp that
+ *       the placement driver has issued is sealed (rule 32).
  *   <li>The number and size of pending commands are limited. A command above the limit is rejected
  *       with {@code ServerIsBusy} and has no effect.
  *   <li>A high-priority request ({@code Context.priority}) gets a worker before other waiting

@@ -1,6 +1,9 @@
 package io.arrowraft.server.fakes;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.proto.history.HistoryGrpc;
+import io.arrowraft.proto.history.ScanChangesRequest;
+import io.arrowraft.proto.history.ScanChangesResponse;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.GetRequest;
 import io.arrowraft.proto.kvrpcpb.GetResponse;
@@ -195,6 +198,23 @@ public final class TikvFixture implements AutoCloseable {
             .setKey(utf8(key))
             .setVersion(version)
             .build());
+  }
+
+  @SuppressWarnings("unchecked") // A binding has its method's request and response types.
+  public ScanChangesResponse changes(ScanChangesRequest.Builder request) {
+    RpcService history =
+        services.services().stream()
+            .filter(service -> service.name().equals(HistoryGrpc.SERVICE_NAME))
+            .findFirst()
+            .orElseThrow();
+    RpcService.Binding<ScanChangesRequest, ScanChangesResponse> scan =
+        (RpcService.Binding<ScanChangesRequest, ScanChangesResponse>)
+            history.bindings().get(HistoryGrpc.getScanChangesMethod().getBareMethodName());
+    return scan.unary()
+        .handle(request.setContext(context()).build(), new TestCall())
+        .toCompletableFuture()
+        .orTimeout(20, TimeUnit.SECONDS)
+        .join();
   }
 
   @Override

@@ -1,10 +1,15 @@
 package io.arrowraft.server.grants;
 
+import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.deadlock.WaitForEntry;
+import io.arrowraft.proto.kvrpcpb.Deadlock;
 import io.arrowraft.proto.kvrpcpb.GetRequest;
 import io.arrowraft.proto.kvrpcpb.GetResponse;
+import io.arrowraft.proto.kvrpcpb.KeyError;
+import io.arrowraft.proto.kvrpcpb.PessimisticLockResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -18,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class GrantGuardTest {
@@ -37,6 +43,26 @@ class GrantGuardTest {
     assertThat(new RequestAccesses().of(SERVED))
         .extracting(KeyAccess::kind)
         .containsExactly(KeyAccess.Kind.UNCONFINED);
+  }
+
+  @Test
+  void deadlockOmitsTheKeysThatTheUserMayNotRead() {
+    WaitForEntry own = WaitForEntry.newBuilder().setTxn(1).setKey(utf8("own")).build();
+    WaitForEntry other = WaitForEntry.newBuilder().setTxn(2).build();
+    HiddenKeys hidden = new HiddenKeys(Bytes.ofUtf8("own")::equals);
+    PessimisticLockResponse response =
+        deadlock(own, other.toBuilder().setKey(utf8("secret")).setKeyHash(7).build());
+
+    assertThat(HiddenKeys.mayApplyTo(response)).isTrue();
+    assertThat(hidden.removeFrom(response)).isEqualTo(deadlock(own, other));
+  }
+
+  private static PessimisticLockResponse deadlock(WaitForEntry... chain) {
+    return PessimisticLockResponse.newBuilder()
+        .addErrors(
+            KeyError.newBuilder()
+                .setDeadlock(Deadlock.newBuilder().addAllWaitChain(List.of(chain))))
+        .build();
   }
 
   @SuppressWarnings("unchecked") // The service has only the method GET.
@@ -84,6 +110,26 @@ class GrantGuardTest {
 
     @Override
     public CompletableFuture<OptionalLong> outcome(Bytes primary, long startTs) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, long maxTs) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<Predicate<Bytes>> visibleKeys(String user) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> decide(Bytes primary, long startTs) {
       return failed();
     }
   }

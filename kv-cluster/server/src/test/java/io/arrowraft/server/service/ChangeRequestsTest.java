@@ -6,15 +6,11 @@ import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.proto.history.Change;
-import io.arrowraft.proto.history.HistoryGrpc;
 import io.arrowraft.proto.history.ScanChangesRequest;
 import io.arrowraft.proto.history.ScanChangesResponse;
 import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
-import io.arrowraft.runtime.rpc.RpcService;
-import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.fakes.TikvFixture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -38,21 +34,9 @@ class ChangeRequestsTest {
     assertThat(store.call(TikvGrpc.getKvCommitMethod(), commit).hasError()).isFalse();
   }
 
-  @SuppressWarnings("unchecked") // A binding has its method's request and response types.
   private ScanChangesResponse changes(ScanChangesRequest.Builder request) {
-    RpcService history =
-        store.services().services().stream()
-            .filter(service -> service.name().equals(HistoryGrpc.SERVICE_NAME))
-            .findFirst()
-            .orElseThrow();
-    RpcService.Binding<ScanChangesRequest, ScanChangesResponse> scan =
-        (RpcService.Binding<ScanChangesRequest, ScanChangesResponse>)
-            history.bindings().get(HistoryGrpc.getScanChangesMethod().getBareMethodName());
-    return scan.unary()
-        .handle(request.setContext(context()).build(), new TestCall())
-        .toCompletableFuture()
-        .orTimeout(20, TimeUnit.SECONDS)
-        .join();
+    store.placementTimestamp().set(request.getVersion());
+    return store.changes(request);
   }
 
   private static ScanChangesRequest.Builder between(long after, long upTo) {

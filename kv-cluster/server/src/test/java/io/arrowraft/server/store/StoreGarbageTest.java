@@ -323,6 +323,8 @@ class StoreGarbageTest {
 
   /** Prewrites the keys. Each value is the key followed by the start timestamp in milliseconds. */
   private void prewrite(PrewriteRequest.Builder request, String... keys) {
+    // Return to the time of the transaction, because a store rejects a commit in the past.
+    pd.setTime(Timestamps.physicalMillis(request.getStartVersion()) - 500);
     for (String key : keys) {
       PrewriteRequest.Builder one = request.clone().setContext(context(key));
       String value = key + (request.getStartVersion() >> 18);
@@ -330,6 +332,7 @@ class StoreGarbageTest {
       assertThat(leaderOf(key).call(TikvGrpc.getKvPrewriteMethod(), one.build()).getErrorsList())
           .isEmpty();
     }
+    pd.setTime(NOW_MILLIS);
   }
 
   private void commit(String key, long startTs, long commitTs) {

@@ -88,6 +88,8 @@ class TimestampResolverTest {
             false,
             0,
             List.of(),
+            0,
+            Bytes.EMPTY,
             Bytes.EMPTY);
     MemoryLocks.Held held = store.services().memoryLocks().hold(key, maxTs -> lock);
 

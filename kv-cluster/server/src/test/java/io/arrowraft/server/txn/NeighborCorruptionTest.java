@@ -21,6 +21,7 @@ import io.arrowraft.storage.txn.Done;
 import io.arrowraft.storage.txn.Rollback;
 import io.arrowraft.storage.txn.TxnResult;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,7 +55,12 @@ class NeighborCorruptionTest {
   void commandOnAbsentKeyStopsAtRegionBoundary() {
     try (RegionSnapshot left = region("", "m")) {
       WriteOutcome<TxnResult<Done>> outcome =
-          new TxnCommand<>(new Rollback(List.of(ABSENT), 50), 0, new MemoryLocks(), keys -> {})
+          new TxnCommand<>(
+                  new Rollback(List.of(ABSENT), 50),
+                  Optional.empty(),
+                  0,
+                  new MemoryLocks(),
+                  keys -> {})
               .evaluate(left);
 
       assertThat(outcome.mutations()).isNotEmpty();

@@ -5,6 +5,7 @@ import io.arrowraft.keys.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * A lock record in the format of TiKV's {@code txn_types::Lock}: type byte, primary key, start
@@ -25,6 +26,11 @@ import java.util.Objects;
  * @param generation flush generation of a pipelined transaction; 0 for none
  * @param otherFlushes the latest flush of this key by each other writer of the same transaction; an
  *     extension of TiKV's format
+ * @param commitFloor the lowest commit timestamp that the reads before the prewrite allow; 0 if
+ *     they allow any. Unlike minCommitTs, it does not permit readers to push the transaction. An
+ *     extension of TiKV's format
+ * @param owner the user that wrote the lock if grants restrict it; otherwise empty. An extension of
+ *     TiKV's format
  * @param unknownTail unrecognized trailing fields, preserved verbatim
  */
 public record Lock(
@@ -43,6 +49,8 @@ public record Lock(
     boolean lockedWithConflict,
     long generation,
     List<Flushed> otherFlushes,
+    long commitFloor,
+    Bytes owner,
     Bytes unknownTail) {
 
   /**
@@ -65,6 +73,8 @@ public record Lock(
   private static final int LOCKED_WITH_CONFLICT_TAG = 'F';
   private static final int GENERATION_TAG = 'g';
   private static final int OTHER_FLUSHES_TAG = 'w';
+  private static final int COMMIT_FLOOR_TAG = 'b';
+  private static final int OWNER_TAG = 'o';
 
   public Lock {
     Objects.requireNonNull(type, "type");
@@ -72,6 +82,7 @@ public record Lock(
     secondaries = List.copyOf(secondaries);
     rollbackTs = List.copyOf(rollbackTs);
     otherFlushes = List.copyOf(otherFlushes);
+    Objects.requireNonNull(owner, "owner");
     Objects.requireNonNull(unknownTail, "unknownTail");
   }
 
@@ -100,6 +111,8 @@ public record Lock(
         false,
         0,
         List.of(),
+        0,
+        Bytes.EMPTY,
         Bytes.EMPTY);
   }
 
@@ -133,6 +146,8 @@ public record Lock(
         conflicting,
         0,
         List.of(),
+        0,
+        Bytes.EMPTY,
         Bytes.EMPTY);
   }
 
@@ -150,12 +165,25 @@ public record Lock(
     return Long.compareUnsigned(left, right) >= 0 ? left : right;
   }
 
+  /** Returns the lowest timestamp at which the lock can be committed; 0 if there is no limit. */
+  public long earliestCommitTs() {
+    return Timestamps.max(minCommitTs, commitFloor);
+  }
+
   public Lock withTtlMillis(long ttl) {
-    return copy(ttl, minCommitTs, rollbackTs);
+    return new Fields(this).toLock(type, primary, startTs, ttl);
   }
 
   public Lock withMinCommitTs(long timestamp) {
-    return copy(ttlMillis, timestamp, rollbackTs);
+    return with(fields -> fields.minCommitTs = timestamp);
+  }
+
+  public Lock withCommitFloor(long timestamp) {
+    return timestamp == commitFloor ? this : with(fields -> fields.commitFloor = timestamp);
+  }
+
+  public Lock withOwner(Bytes user) {
+    return with(fields -> fields.owner = user);
   }
 
   /**
@@ -164,7 +192,7 @@ public record Lock(
   public Lock withRollback(long rolledBackStartTs) {
     List<Long> all = new ArrayList<>(rollbackTs);
     all.add(rolledBackStartTs);
-    return copy(ttlMillis, minCommitTs, all);
+    return with(fields -> fields.rollbackTs = all);
   }
 
   /**
@@ -172,85 +200,32 @@ public record Lock(
    * transaction.
    */
   public Lock withForUpdateTs(long timestamp) {
-    return new Lock(
-        type,
-        primary,
-        startTs,
-        ttlMillis,
-        shortValue,
-        timestamp,
-        txnSize,
-        minCommitTs,
-        asyncCommit,
-        secondaries,
-        rollbackTs,
-        txnSource,
-        lockedWithConflict,
-        generation,
-        otherFlushes,
-        unknownTail);
+    return timestamp == forUpdateTs ? this : with(fields -> fields.forUpdateTs = timestamp);
   }
 
   /** Returns a copy with the flush generations of a pipelined transaction. */
   public Lock withFlushes(long flush, List<Flushed> others) {
-    return new Lock(
-        type,
-        primary,
-        startTs,
-        ttlMillis,
-        shortValue,
-        forUpdateTs,
-        txnSize,
-        minCommitTs,
-        asyncCommit,
-        secondaries,
-        rollbackTs,
-        txnSource,
-        lockedWithConflict,
-        flush,
-        others,
-        unknownTail);
+    return with(
+        fields -> {
+          fields.generation = flush;
+          fields.otherFlushes = others;
+        });
   }
 
   /** Returns a copy marked for async commit. Only the primary lock lists the secondary keys. */
   public Lock withAsyncCommit(long minimumCommitTs, List<Bytes> otherKeys) {
-    return new Lock(
-        type,
-        primary,
-        startTs,
-        ttlMillis,
-        shortValue,
-        forUpdateTs,
-        txnSize,
-        minimumCommitTs,
-        true,
-        otherKeys,
-        rollbackTs,
-        txnSource,
-        lockedWithConflict,
-        generation,
-        otherFlushes,
-        unknownTail);
+    return with(
+        fields -> {
+          fields.asyncCommit = true;
+          fields.minCommitTs = minimumCommitTs;
+          fields.secondaries = otherKeys;
+        });
   }
 
-  private Lock copy(long ttl, long minimum, List<Long> rollbacks) {
-    return new Lock(
-        type,
-        primary,
-        startTs,
-        ttl,
-        shortValue,
-        forUpdateTs,
-        txnSize,
-        minimum,
-        asyncCommit,
-        secondaries,
-        rollbacks,
-        txnSource,
-        lockedWithConflict,
-        generation,
-        otherFlushes,
-        unknownTail);
+  private Lock with(Consumer<Fields> change) {
+    Fields fields = new Fields(this);
+    change.accept(fields);
+    return fields.toLock(type, primary, startTs, ttlMillis);
   }
 
   /** Serializes the lock to its storage format. */
@@ -282,6 +257,10 @@ public record Lock(
       out.raw(OTHER_FLUSHES_TAG).varint(otherFlushes.size());
       otherFlushes.forEach(other -> out.fixed(other.generation()).raw(other.type().tag()));
     }
+    optional(out, COMMIT_FLOOR_TAG, commitFloor);
+    if (!owner.isEmpty()) {
+      out.raw(OWNER_TAG).compactBytes(owner);
+    }
     return out.raw(unknownTail).toByteArray();
   }
 
@@ -309,7 +288,7 @@ public record Lock(
     return new Fields().read(in).toLock(type, primary, startTs, ttl);
   }
 
-  /** Accumulates the optional fields during decoding. */
+  /** Holds the optional fields while a lock is decoded or copied. */
   private static final class Fields {
     private Bytes shortValue;
     private long forUpdateTs;
@@ -322,7 +301,28 @@ public record Lock(
     private boolean lockedWithConflict;
     private long generation;
     private List<Flushed> otherFlushes = List.of();
+    private long commitFloor;
+    private Bytes owner = Bytes.EMPTY;
     private Bytes unknownTail = Bytes.EMPTY;
+
+    Fields() {}
+
+    Fields(Lock from) {
+      shortValue = from.shortValue;
+      forUpdateTs = from.forUpdateTs;
+      txnSize = from.txnSize;
+      minCommitTs = from.minCommitTs;
+      asyncCommit = from.asyncCommit;
+      secondaries = from.secondaries;
+      rollbackTs = from.rollbackTs;
+      txnSource = from.txnSource;
+      lockedWithConflict = from.lockedWithConflict;
+      generation = from.generation;
+      otherFlushes = from.otherFlushes;
+      commitFloor = from.commitFloor;
+      owner = from.owner;
+      unknownTail = from.unknownTail;
+    }
 
     Fields read(RecordReader in) {
       while (in.hasMore()) {
@@ -341,6 +341,8 @@ public record Lock(
           case LOCKED_WITH_CONFLICT_TAG -> lockedWithConflict = true;
           case GENERATION_TAG -> generation = in.fixed();
           case OTHER_FLUSHES_TAG -> readOtherFlushes(in);
+          case COMMIT_FLOOR_TAG -> commitFloor = in.fixed();
+          case OWNER_TAG -> owner = in.compactBytes();
           default -> unknownTail = in.unknownTail();
         }
       }
@@ -394,6 +396,8 @@ public record Lock(
           lockedWithConflict,
           generation,
           otherFlushes,
+          commitFloor,
+          owner,
           unknownTail);
     }
   }

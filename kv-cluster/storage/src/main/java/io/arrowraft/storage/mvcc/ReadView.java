@@ -65,7 +65,7 @@ public record ReadView(
         || Timestamps.isAfter(lock.startTs(), readTs)
         || lock.type() == LockType.LOCK
         || lock.isPessimistic()
-        || Timestamps.isAfter(lock.minCommitTs(), readTs)
+        || Timestamps.isAfter(lock.earliestCommitTs(), readTs)
         || bypassLocks.contains(lock.startTs())) {
       return Verdict.IGNORE;
     }

@@ -3,6 +3,7 @@ package io.arrowraft.storage.txn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.storage.mvcc.MvccReader;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * A transactional write command, represented as an immutable value.
@@ -28,6 +29,19 @@ public sealed interface Command<V>
    * is taken until the modifications are applied or have definitely failed (rule 51).
    */
   List<Bytes> latchKeys();
+
+  /** Returns the start timestamp of the transaction if the command takes locks. */
+  default OptionalLong lockingStartTs() {
+    if (this instanceof Prewrite prewrite) {
+      return OptionalLong.of(prewrite.startTs());
+    }
+    if (this instanceof Flush flush) {
+      return OptionalLong.of(flush.prewrite().startTs());
+    }
+    return this instanceof AcquirePessimisticLocks locks
+        ? OptionalLong.of(locks.startTs())
+        : OptionalLong.empty();
+  }
 
   /** Computes the command's result and modifications from a snapshot. */
   CommandOutcome<V> evaluate(MvccReader reader);

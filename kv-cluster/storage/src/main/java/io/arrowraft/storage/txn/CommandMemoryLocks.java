@@ -20,6 +20,13 @@ public interface CommandMemoryLocks {
    */
   Lock hold(Bytes key, LongFunction<Lock> lock);
 
+  /**
+   * Returns the timestamp at or below which a lock that is written now must not commit, because
+   * reads may have missed it. The placement driver has already issued it, so the commit timestamp
+   * of a correct client is always higher.
+   */
+  long sealedTs();
+
   /** Releases all in-memory locks of this command. */
   void release();
 }

@@ -33,20 +33,6 @@ public record Commit(List<Bytes> keys, long startTs, long commitTs)
 
   @Override
   public CommandOutcome<List<Bytes>> evaluate(MvccReader reader) {
-    return evaluate(reader, BYTES_MAX);
-  }
-
-  /** Commits all keys without a size limit. For lock resolution, which passes only a few keys. */
-  CommandOutcome<Done> evaluateWhole(MvccReader reader) {
-    CommandOutcome<List<Bytes>> outcome = evaluate(reader, Long.MAX_VALUE);
-    TxnResult<Done> result =
-        outcome.result() instanceof TxnResult.Failure<List<Bytes>> failure
-            ? new TxnResult.Failure<>(failure.errors())
-            : new TxnResult.Success<>(Done.DONE);
-    return new CommandOutcome<>(result, outcome.modifications(), outcome.observedTs());
-  }
-
-  private CommandOutcome<List<Bytes>> evaluate(MvccReader reader, long bytesMax) {
     ModificationBuffer changes = new ModificationBuffer();
     List<Bytes> left = new ArrayList<>();
     try {
@@ -54,7 +40,7 @@ public record Commit(List<Bytes> keys, long startTs, long commitTs)
       for (Bytes key : latchKeys()) {
         ModificationBuffer ofKey = new ModificationBuffer();
         boolean decides = CommitRules.commit(reader, ofKey, key, startTs, commitTs);
-        if (decides || changes.byteSize() + ofKey.byteSize() <= bytesMax) {
+        if (decides || changes.byteSize() + ofKey.byteSize() <= BYTES_MAX) {
           changes.addAll(ofKey);
         } else {
           left.add(key);

@@ -36,13 +36,32 @@ final class CommitRules {
     return key.equals(lock.primary());
   }
 
-  /** Commits the given lock on a key. */
-  static void commitLock(
+  /**
+   * Commits a lock of a transaction that is reported to have committed at {@code commitTs}. If that
+   * is below the floor of a secondary lock, the client chose the timestamp before it had prewritten
+   * all keys. The lock can no longer be rolled back and would block its key forever, so it is
+   * committed at a timestamp that no earlier read has covered.
+   */
+  static void resolveLock(
       MvccReader reader, ModificationBuffer changes, Bytes key, Lock lock, long commitTs)
       throws CommandAbortException {
-    if (Timestamps.isAfter(lock.minCommitTs(), commitTs)) {
+    if (key.equals(lock.primary()) || !Timestamps.isAfter(lock.commitFloor(), commitTs)) {
+      commitLock(reader, changes, key, lock, commitTs);
+      return;
+    }
+    long laterTs = Timestamps.max(lock.earliestCommitTs(), lock.forUpdateTs() + 1);
+    // The timestamp may be the start of a transaction that was rolled back on this key (rule 34).
+    CommittedWrite found = reader.newestWrite(key, laterTs);
+    boolean overlaps = found != null && found.commitTs() == laterTs;
+    commitLock(reader, changes, key, overlaps ? lock.withRollback(laterTs) : lock, laterTs);
+  }
+
+  private static void commitLock(
+      MvccReader reader, ModificationBuffer changes, Bytes key, Lock lock, long commitTs)
+      throws CommandAbortException {
+    if (Timestamps.isAfter(lock.earliestCommitTs(), commitTs)) {
       throw new CommandAbortException(
-          new TxnError.CommitTsExpired(lock.startTs(), commitTs, key, lock.minCommitTs()));
+          new TxnError.CommitTsExpired(lock.startTs(), commitTs, key, lock.earliestCommitTs()));
     }
     if (!lock.isPessimistic()) {
       checkNoVersionAt(reader, key, lock, commitTs);
@@ -55,7 +74,7 @@ final class CommitRules {
   }
 
   /** Checks the write records for an earlier commit when the lock no longer exists (rule 31). */
-  private static void checkCommitted(MvccReader reader, Bytes key, long startTs, long commitTs)
+  static void checkCommitted(MvccReader reader, Bytes key, long startTs, long commitTs)
       throws CommandAbortException {
     boolean committed =
         reader.commitRecord(key, startTs) instanceof CommitRecord.Found found

@@ -50,6 +50,13 @@ public record Flush(Prewrite prewrite, long generation) implements Command<Prewr
 
   @Override
   public CommandOutcome<Prewrite.Result> evaluate(MvccReader reader) {
-    return prewrite.evaluate(reader, new FlushLocks(prewrite, generation));
+    return prewrite.evaluate(reader, new FlushLocks(prewrite, generation, 0));
+  }
+
+  @Override
+  public CommandOutcome<Prewrite.Result> evaluate(
+      MvccReader reader, CommandMemoryLocks memoryLocks) {
+    return prewrite.evaluate(
+        reader, new FlushLocks(prewrite, generation, prewrite.commitFloor(memoryLocks)));
   }
 }

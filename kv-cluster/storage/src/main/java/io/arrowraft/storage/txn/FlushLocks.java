@@ -27,8 +27,10 @@ import java.util.stream.Stream;
  *       deleted.
  *   <li>An insert is checked against the committed value unless a current flush deletes the key.
  * </ol>
+ *
+ * @param floor the {@link Lock#commitFloor} of locks whose change this flush determines
  */
-record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
+record FlushLocks(Prewrite prewrite, long generation, long floor) implements PrewriteLocks {
   /**
    * Maximum number of writers of one transaction that may flush the same key. Limits the size of
    * the lock record, which grows by 9 bytes per writer.
@@ -102,7 +104,10 @@ record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
   public void lock(ModificationBuffer changes, Bytes key, LockType type, Bytes inline, Lock held) {
     if (held == null) {
       changes.putLock(
-          key, TwoPhaseLocks.of(prewrite, type, inline, null).withFlushes(generation, List.of()));
+          key,
+          TwoPhaseLocks.of(prewrite, type, inline, null)
+              .withCommitFloor(floor)
+              .withFlushes(generation, List.of()));
       return;
     }
     List<Flushed> flushes = new ArrayList<>(ofOtherWriters(held));
@@ -114,9 +119,15 @@ record FlushLocks(Prewrite prewrite, long generation) implements PrewriteLocks {
         && !hasLongValue(deciding.type(), shortValue)) {
       changes.deleteValue(key, held.startTs()); // no longer referenced
     }
+    // A late flush of an abandoned attempt may follow the commit of the primary key. It must not
+    // raise the floor of a change that it leaves as it is.
+    boolean sameChange =
+        deciding.type() == held.type()
+            && (deciding.type() != LockType.PUT || !isOfThisWriter(deciding));
     changes.putLock(
         key,
         TwoPhaseLocks.of(prewrite, deciding.type(), shortValue, held)
+            .withCommitFloor(sameChange ? held.commitFloor() : floor)
             .withFlushes(deciding.generation(), flushes));
   }
 

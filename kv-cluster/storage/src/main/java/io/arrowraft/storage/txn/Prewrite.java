@@ -3,6 +3,7 @@ package io.arrowraft.storage.txn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.storage.mvcc.CommitRecord;
+import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.MvccReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +136,7 @@ public record Prewrite(
   /** Evaluates as a two-phase commit, the only protocol possible without in-memory locks. */
   @Override
   public CommandOutcome<Result> evaluate(MvccReader reader) {
-    return evaluate(reader, new TwoPhaseLocks(this));
+    return evaluate(reader, new TwoPhaseLocks(this, 0));
   }
 
   @Override
@@ -152,7 +153,13 @@ public record Prewrite(
         memoryLocks.release();
       }
     }
-    return evaluate(reader);
+    return evaluate(reader, new TwoPhaseLocks(this, commitFloor(memoryLocks)));
+  }
+
+  /** Returns the {@link Lock#commitFloor} of the locks that are written now. */
+  long commitFloor(CommandMemoryLocks memoryLocks) {
+    long sealedTs = memoryLocks.sealedTs();
+    return Timestamps.isAfter(sealedTs, startTs) ? sealedTs + 1 : 0;
   }
 
   CommandOutcome<Result> evaluate(MvccReader reader, PrewriteLocks locks) {

@@ -1,6 +1,7 @@
 package io.arrowraft.storage.txn;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.MvccReader;
 import java.util.List;
 
@@ -22,8 +23,23 @@ public record ResolveLockKeys(List<Bytes> keys, long startTs, long commitTs)
 
   @Override
   public CommandOutcome<Done> evaluate(MvccReader reader) {
-    return commitTs == 0
-        ? new Rollback(keys, startTs).evaluate(reader)
-        : new Commit(keys, startTs, commitTs).evaluateWhole(reader);
+    if (commitTs == 0) {
+      return new Rollback(keys, startTs).evaluate(reader);
+    }
+    ModificationBuffer changes = new ModificationBuffer();
+    try {
+      CommitRules.checkTimestamps(startTs, commitTs);
+      for (Bytes key : latchKeys()) {
+        Lock lock = reader.lock(key);
+        if (lock != null && lock.startTs() == startTs) {
+          CommitRules.resolveLock(reader, changes, key, lock, commitTs);
+        } else {
+          CommitRules.checkCommitted(reader, key, startTs, commitTs);
+        }
+      }
+      return CommandOutcome.success(Done.DONE, changes, 0);
+    } catch (CommandAbortException abort) {
+      return CommandOutcome.failure(List.of(abort.error()), 0);
+    }
   }
 }

@@ -42,7 +42,7 @@ public record ResolveLocks(List<Bytes> keys, Map<Long, Long> commitTsByStartTs)
           rollbacks.cleanUp(key, lock.startTs(), 0, false);
         } else {
           CommitRules.checkTimestamps(lock.startTs(), commitTs);
-          CommitRules.commitLock(reader, changes, key, lock, commitTs);
+          CommitRules.resolveLock(reader, changes, key, lock, commitTs);
         }
       }
       return CommandOutcome.success(Done.DONE, changes, 0);

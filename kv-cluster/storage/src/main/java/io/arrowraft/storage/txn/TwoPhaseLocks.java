@@ -5,8 +5,12 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockType;
 
-/** The prewrite strategy for two-phase commit. */
-record TwoPhaseLocks(Prewrite prewrite) implements PrewriteLocks {
+/**
+ * The prewrite strategy for two-phase commit.
+ *
+ * @param floor the {@link Lock#commitFloor} of new locks
+ */
+record TwoPhaseLocks(Prewrite prewrite, long floor) implements PrewriteLocks {
   @Override
   public void locked(Lock own) {
     // Keep the existing lock, whichever protocol the first attempt used.
@@ -19,7 +23,7 @@ record TwoPhaseLocks(Prewrite prewrite) implements PrewriteLocks {
 
   @Override
   public void lock(ModificationBuffer changes, Bytes key, LockType type, Bytes inline, Lock held) {
-    changes.putLock(key, of(prewrite, type, inline, held));
+    changes.putLock(key, of(prewrite, type, inline, held).withCommitFloor(floor));
   }
 
   /**

@@ -90,4 +90,14 @@ public sealed interface TxnError {
 
   /** More writers of one pipelined transaction have flushed a key than its lock can record. */
   record TooManyWriters(long startTs, Bytes key, int writersMax) implements TxnError {}
+
+  /** Another user has locked the key with the same start timestamp. */
+  record NotOwner(long startTs, Bytes key) implements TxnError {}
+
+  /**
+   * The command would decide a lock, but its transaction is not known to have that outcome.
+   *
+   * @param commitTs the requested outcome: a commit timestamp, or 0 for a rollback
+   */
+  record Unconfirmed(LockedKey locked, long commitTs) implements TxnError {}
 }

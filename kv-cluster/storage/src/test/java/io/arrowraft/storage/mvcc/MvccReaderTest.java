@@ -177,6 +177,8 @@ class MvccReaderTest {
             false,
             0,
             List.of(),
+            0,
+            Bytes.EMPTY,
             Bytes.EMPTY);
     ReadView latest = ReadView.at(Timestamps.MAX);
 

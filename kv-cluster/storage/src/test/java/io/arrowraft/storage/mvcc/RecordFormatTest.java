@@ -63,6 +63,8 @@ class RecordFormatTest {
             true,
             3,
             List.of(),
+            11,
+            Bytes.ofUtf8("etl"),
             Bytes.EMPTY);
 
     assertRoundTrip(
@@ -90,7 +92,11 @@ class RecordFormatTest {
             + "c801"
             + "46"
             + "67"
-            + "0000000000000003");
+            + "0000000000000003"
+            + "62"
+            + "000000000000000b"
+            + "6f"
+            + "0665746c");
   }
 
   @Test

@@ -291,6 +291,8 @@ class CheckTxnStatusTest {
         false,
         0,
         List.of(),
+        0,
+        Bytes.EMPTY,
         Bytes.EMPTY);
   }
 

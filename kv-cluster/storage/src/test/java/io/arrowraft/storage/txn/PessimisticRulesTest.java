@@ -278,6 +278,11 @@ class PessimisticRulesTest {
   /** A {@code CommandMemoryLocks} stub for a store that has served no reads. */
   private static final class NoReadsMemoryLocks implements CommandMemoryLocks {
     @Override
+    public long sealedTs() {
+      return 0;
+    }
+
+    @Override
     public Lock hold(Bytes key, LongFunction<Lock> lock) {
       return lock.apply(0);
     }

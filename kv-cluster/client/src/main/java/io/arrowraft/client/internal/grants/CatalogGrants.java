@@ -1,5 +1,7 @@
 package io.arrowraft.client.internal.grants;
 
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Applies the users and grants that are stored in the catalog. Thread-safe. */
@@ -45,7 +48,7 @@ public final class CatalogGrants implements GrantAuthority {
   }
 
   /** Decides with the cached policy, and again with the current one before it denies. */
-  private <T> CompletableFuture<T> decide(Decision<T> decision) {
+  private <T> CompletableFuture<T> withPolicy(Decision<T> decision) {
     Supplier<CompletableFuture<T>> withCurrent =
         () -> policies.current().thenCompose(policy -> decision.decide(policy, true));
     Optional<GrantPolicy> recent = policies.recent();
@@ -64,7 +67,7 @@ public final class CatalogGrants implements GrantAuthority {
   @Override
   public CompletableFuture<Map<Bytes, Denial>> check(
       String user, List<KeyAccess> accesses, long startTs) {
-    return decide(
+    return withPolicy(
         (policy, isCurrent) -> {
           Optional<Privileges> restricted = policy.restrictionsOf(user);
           if (restricted.isEmpty()) {
@@ -93,6 +96,13 @@ public final class CatalogGrants implements GrantAuthority {
     KeyRules rules = new KeyRules(user, owners);
     accesses.forEach(rules::check);
     CompletableFuture<TableOwners> verified = CompletableFuture.completedFuture(owners);
+    for (long id : rules.retiredReads()) {
+      verified =
+          verified.thenCompose(
+              known ->
+                  requireEarlierReader(user, owners.names().get(id), owners.retired().get(id))
+                      .thenApply(permitted -> known));
+    }
     for (TableOwners.Reservation staged : rules.staged()) {
       verified = verified.thenCompose(known -> policies.verified(known, staged));
     }
@@ -101,6 +111,40 @@ public final class CatalogGrants implements GrantAuthority {
             known.names().size() == owners.names().size()
                 ? CompletableFuture.completedFuture(rules)
                 : check(user, known, accesses));
+  }
+
+  /**
+   * Requires that a user could read a table when it was dropped or replaced. A later grant on its
+   * name is meant for its successor.
+   */
+  private CompletableFuture<Void> requireEarlierReader(
+      Privileges user, TableName table, Timestamp retiredAt) {
+    return client
+        .get()
+        .thenCompose(connected -> connected.tables().users().read(connected.snapshotAt(retiredAt)))
+        .thenApply(
+            accounts ->
+                Optional.ofNullable(accounts.users().get(user.user()))
+                    .map(account -> new Privileges(user.user(), account.grants()))
+                    .filter(then -> then.has(Privileges.Scope.of(table), Privileges.SELECT))
+                    .isPresent())
+        .exceptionallyCompose(
+            failure ->
+                Async.cause(failure) instanceof ArrowraftException rejected
+                        && rejected.code() == ErrorCode.TIMESTAMP_TOO_OLD
+                    ? CompletableFuture.completedFuture(false)
+                    : CompletableFuture.failedFuture(failure))
+        .thenAccept(
+            couldRead -> {
+              if (!couldRead) {
+                throw user.lacks(
+                    Privileges.Scope.CLUSTER,
+                    Privileges.SELECT,
+                    "to read a version of "
+                        + table
+                        + " that was dropped or replaced before the user had access");
+              }
+            });
   }
 
   /**
@@ -141,7 +185,7 @@ public final class CatalogGrants implements GrantAuthority {
   @Override
   public CompletableFuture<OptionalLong> reserveTableId(
       String user, String namespace, String table) {
-    return decide(
+    return withPolicy(
         (policy, isCurrent) -> {
           Optional<Privileges> restricted = policy.restrictionsOf(user);
           if (restricted.isEmpty()) {
@@ -165,7 +209,7 @@ public final class CatalogGrants implements GrantAuthority {
 
   @Override
   public CompletableFuture<Boolean> runSchemaChange(String user, String namespace, String table) {
-    return decide(
+    return withPolicy(
         (policy, isCurrent) -> {
           Optional<Privileges> restricted = policy.restrictionsOf(user);
           if (restricted.isEmpty()) {
@@ -209,5 +253,40 @@ public final class CatalogGrants implements GrantAuthority {
     return client
         .get()
         .thenCompose(connected -> connected.transactions().resolver().outcome(primary, startTs));
+  }
+
+  @Override
+  public CompletableFuture<OptionalLong> decide(Bytes primary, long startTs) {
+    return client
+        .get()
+        .thenCompose(connected -> connected.transactions().resolver().decide(primary, startTs));
+  }
+
+  @Override
+  public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
+    return client
+        .get()
+        .thenCompose(
+            connected -> connected.transactions().resolver().statusOfLock(key, startTs, callerTs));
+  }
+
+  @Override
+  public CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, long maxTs) {
+    return client
+        .get()
+        .thenCompose(
+            connected -> connected.transactions().resolveLocks(start, end, new Timestamp(maxTs)));
+  }
+
+  @Override
+  public CompletableFuture<Predicate<Bytes>> visibleKeys(String user) {
+    return withPolicy(
+        (policy, isCurrent) -> {
+          Optional<Privileges> restricted = policy.restrictionsOf(user);
+          return CompletableFuture.completedFuture(
+              key ->
+                  restricted.isEmpty()
+                      || KeyRules.isVisible(restricted.get(), policy.owners(), key));
+        });
   }
 }

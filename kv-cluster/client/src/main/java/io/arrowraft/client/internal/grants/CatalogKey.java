@@ -19,7 +19,8 @@ enum CatalogKey {
   DROPPED_NAME("dropped/", "([^/]+)/([^/]+)"),
   JOB("job/", "([0-9a-f]{16})"),
   ENDED_JOB("ended-job/", "([0-9a-f]{16})"),
-  BACKFILL_PART("fill/", "([0-9a-f]{16})/[0-9a-f]{8}"),
+  /** The part number is absent from the start of a scan. */
+  BACKFILL_PART("fill/", "([1-9][0-9]{0,17})/([0-9a-f]{16})/([0-9a-f]{8})?"),
   DELETE_RANGE_TASK("reclaim/", "([0-9a-f]{16})"),
   JOB_IDS("counter/job-id", ""),
   TABLE_IDS("counter/table-id", ""),

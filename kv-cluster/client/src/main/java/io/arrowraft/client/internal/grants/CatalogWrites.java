@@ -132,7 +132,9 @@ final class CatalogWrites {
         return endedJob(write.key(), idIn(parts), old, value);
       }
       case BACKFILL_PART -> {
-        return backfillPart(idIn(parts), value);
+        require(parts.group(3) != null);
+        return backfillPart(
+            Long.parseLong(parts.group(1)), HexFormat.fromHexDigitsToLong(parts.group(2)), value);
       }
       case DELETE_RANGE_TASK -> deleteRangeTask(old, value);
       default -> throw invalid();
@@ -268,7 +270,6 @@ final class CatalogWrites {
     requireRunner(job);
     require(job.id() == id);
     require(job.tableId() == 0 || owners.name(job.tableId()).equals(Optional.of(job.table())));
-    require(job.next().isEmpty() || TableKeys.tableRange(job.tableId()).contains(job.next()));
     return job;
   }
 
@@ -310,14 +311,15 @@ final class CatalogWrites {
         .thenAccept(last -> require(id <= last - ChangeRecords.ENDED_JOBS_KEPT));
   }
 
-  private CompletableFuture<Void> backfillPart(long jobId, Optional<Bytes> value) {
+  private CompletableFuture<Void> backfillPart(long tableId, long jobId, Optional<Bytes> value) {
     Bytes key = MetaKeys.job(jobId);
     return before
         .get(key)
         .thenAccept(
             stored -> {
               JobSubject job = ChangeRecords.job(key, stored.orElseThrow(this::invalid));
-              user.requireAny(Scope.of(job.table()), ALTER);
+              requireRunner(job);
+              require(job.tableId() == tableId);
               require(
                   value.isEmpty() || ChangeRecords.isBackfillPartOf(job.tableId(), value.get()));
             });

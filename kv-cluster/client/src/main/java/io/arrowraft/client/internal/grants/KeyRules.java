@@ -9,6 +9,7 @@ import static io.arrowraft.client.internal.grants.Privileges.SELECT;
 import static io.arrowraft.client.internal.grants.Privileges.UPDATE;
 
 import io.arrowraft.client.internal.grants.Privileges.Scope;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.runtime.security.GrantAuthority.Denial;
@@ -39,6 +40,7 @@ final class KeyRules {
   private final List<KeyAccess> catalogWrites = new ArrayList<>();
 
   private final Set<TableOwners.Reservation> staged = new LinkedHashSet<>();
+  private final Set<Long> retiredReads = new LinkedHashSet<>();
 
   KeyRules(Privileges user, TableOwners owners) {
     this.user = user;
@@ -55,9 +57,28 @@ final class KeyRules {
     return staged;
   }
 
+  /** Returns the ids of the dropped or replaced tables whose data the request reads. */
+  Set<Long> retiredReads() {
+    return retiredReads;
+  }
+
   /** Returns the writes that {@link CatalogWrites} still has to check. */
   List<KeyAccess> catalogWrites() {
     return catalogWrites;
+  }
+
+  /** Returns whether a key is free of data that the user may not read. */
+  static boolean isVisible(Privileges user, TableOwners owners, Bytes key) {
+    KeyAccess read = KeyAccess.of(Kind.READ, key);
+    if (read.overlaps(CatalogKey.ALL)) {
+      return CatalogKey.of(read).isPresent();
+    }
+    OptionalLong id = TableKeys.tableIdOf(key.unsafeArray());
+    Optional<TableName> table =
+        id.isEmpty() || owners.retired().containsKey(id.getAsLong())
+            ? Optional.empty()
+            : Optional.ofNullable(owners.names().get(id.getAsLong()));
+    return user.has(table.map(Scope::of).orElse(Scope.CLUSTER), SELECT);
   }
 
   void check(KeyAccess access) {
@@ -92,6 +113,7 @@ final class KeyRules {
     }
     TableName name = owners.names().get(id.getAsLong());
     Scope scope = name == null ? Scope.CLUSTER : Scope.of(name);
+    noteRead(id.getAsLong(), access);
     if (kind == 'i' && isWrite(access)) {
       // Changes of rows and index builds write index entries.
       if (access.kind() == Kind.DELETE) {
@@ -104,9 +126,18 @@ final class KeyRules {
     }
   }
 
+  private void noteRead(long tableId, KeyAccess access) {
+    if (access.kind() == Kind.READ
+        && owners.retired().containsKey(tableId)
+        && !user.has(Scope.CLUSTER, SELECT)) {
+      retiredReads.add(tableId);
+    }
+  }
+
   private void checkRow(Scope scope, KeyAccess access) {
     switch (access.kind()) {
-      case READ -> user.requireAny(scope, SELECT);
+      case READ, READ_FLUSHED -> user.requireAny(scope, SELECT);
+      case CHECK_STATUS, SPLIT -> user.requireAny(scope, SELECT, UPDATE, INSERT, DELETE, ALTER);
       case LIST_LOCKS -> user.requireAny(scope, SELECT, ALTER, DELETE, DROP, CREATE);
       case LOCK -> user.requireAny(scope, UPDATE, INSERT, DELETE, ALTER);
       case DELETE -> user.requireAny(scope, DELETE);
@@ -128,7 +159,10 @@ final class KeyRules {
 
   private void checkCatalog(KeyAccess access) {
     CatalogKey kind = CatalogKey.of(access).orElseThrow(this::protectedKey);
-    boolean reads = access.kind() == Kind.READ || access.kind() == Kind.LIST_LOCKS;
+    if (access.kind() == Kind.CHECK_STATUS) {
+      return; // Any of these keys can be the primary key of a lock that the user encounters.
+    }
+    boolean reads = !isWrite(access) && access.kind() != Kind.LOCK;
     if (kind == CatalogKey.WRITE_SET) {
       checkWriteSet(access);
     } else if (kind == CatalogKey.IMPORT_MARKER) {
@@ -143,9 +177,14 @@ final class KeyRules {
       }
       Scope table = tableOf(kind, access);
       user.requireAny(table, SELECT);
+      noteRead(tableIdOf(kind, access), access);
       if (!reads) {
         user.requireAny(table, INSERT);
       }
+    } else if (kind == CatalogKey.BACKFILL_PART && reads) {
+      // A progress record contains keys of rows.
+      user.requireAny(tableOfParts(access), SELECT);
+      noteRead(tableIdOf(kind, access), access);
     } else if (!reads) {
       checkCatalogWrite(kind, access);
     }
@@ -162,6 +201,19 @@ final class KeyRules {
       }
     }
     user.requireAny(scope, INSERT, UPDATE, DELETE);
+    if (access.kind() == Kind.READ) {
+      // The records of another user's transaction list the keys of its rows.
+      user.requireAny(scope, SELECT);
+    }
+  }
+
+  /** Returns the table to which all accessed progress records belong. */
+  private Scope tableOfParts(KeyAccess access) {
+    long id = tableIdOf(CatalogKey.BACKFILL_PART, access);
+    if (!access.isWithin(KeyRange.prefix(MetaKeys.fillParts(id).unsafeArray()))) {
+      throw protectedKey();
+    }
+    return scopeOf(id);
   }
 
   private void checkCatalogWrite(CatalogKey kind, KeyAccess access) {
@@ -170,6 +222,12 @@ final class KeyRules {
       case ROW_IDS, STREAM_MARKER -> {
         user.requireAny(tableOf(kind, access), INSERT, UPDATE, DELETE, DROP, CREATE);
         if (kind == CatalogKey.ROW_IDS && isWrite(access)) {
+          catalogWrites.add(access);
+        }
+      }
+      case BACKFILL_PART -> {
+        user.requireAny(tableOf(kind, access), ALTER, DELETE, DROP);
+        if (isWrite(access)) {
           catalogWrites.add(access);
         }
       }
@@ -188,8 +246,11 @@ final class KeyRules {
   }
 
   private Scope tableOf(CatalogKey kind, KeyAccess access) {
-    return scopeOf(
-        Long.parseLong(kind.parse(access.key()).orElseThrow(this::protectedKey).group(1)));
+    return scopeOf(tableIdOf(kind, access));
+  }
+
+  private long tableIdOf(CatalogKey kind, KeyAccess access) {
+    return Long.parseLong(kind.parse(access.key()).orElseThrow(this::protectedKey).group(1));
   }
 
   private Scope scopeOf(long tableId) {
@@ -203,7 +264,7 @@ final class KeyRules {
   static boolean isWrite(KeyAccess access) {
     return switch (access.kind()) {
       case INSERT, PUT, OVERWRITE, DELETE -> true;
-      case READ, LIST_LOCKS, LOCK, NONE, UNCONFINED -> false;
+      case READ, READ_FLUSHED, LIST_LOCKS, CHECK_STATUS, SPLIT, LOCK, NONE, UNCONFINED -> false;
     };
   }
 }

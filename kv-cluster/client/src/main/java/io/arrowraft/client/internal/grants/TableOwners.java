@@ -6,6 +6,7 @@ import io.arrowraft.client.internal.keyvalue.CommittedChange;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,9 +24,11 @@ import org.slf4j.LoggerFactory;
  * @param names the latest name of each id that was published, even if the table is gone
  * @param reservations the ids that stores have reserved above the GC safe point. A staging table
  *     holds back the safe point, so its reservation lasts as long as it is needed
+ * @param retired when each id that no table uses anymore was dropped or replaced
  */
-record TableOwners(Map<Long, TableName> names, Map<Long, Reservation> reservations) {
-  static final TableOwners NONE = new TableOwners(Map.of(), Map.of());
+record TableOwners(
+    Map<Long, TableName> names, Map<Long, Reservation> reservations, Map<Long, Timestamp> retired) {
+  static final TableOwners NONE = new TableOwners(Map.of(), Map.of(), Map.of());
 
   private static final Logger LOG = LoggerFactory.getLogger(TableOwners.class);
 
@@ -81,7 +84,7 @@ record TableOwners(Map<Long, TableName> names, Map<Long, Reservation> reservatio
   TableOwners published(Reservation reservation) {
     Map<Long, TableName> newNames = new HashMap<>(names);
     newNames.put(reservation.tableId(), reservation.name());
-    return new TableOwners(newNames, reservations);
+    return new TableOwners(newNames, reservations, retired);
   }
 
   /** Returns the owners after changes of table records and of the reservation key. */
@@ -91,6 +94,8 @@ record TableOwners(Map<Long, TableName> names, Map<Long, Reservation> reservatio
     }
     Map<Long, TableName> newNames = new HashMap<>(names);
     Map<Long, Reservation> newReservations = new HashMap<>(reservations);
+    Map<Long, Timestamp> newRetired = new HashMap<>(retired);
+    Map<Long, Timestamp> written = new HashMap<>();
     List<CommittedChange> inOrder = new ArrayList<>(changes);
     inOrder.sort(Comparator.comparing(CommittedChange::commit));
     for (CommittedChange change : inOrder) {
@@ -102,14 +107,26 @@ record TableOwners(Map<Long, TableName> names, Map<Long, Reservation> reservatio
               .ifPresent(reserved -> newReservations.put(reserved.tableId(), reserved));
         } else {
           TableName name = MetaKeys.tableOf(change.key());
-          change.previous().ifPresent(record -> newNames.putIfAbsent(idOf(name, record), name));
-          change.value().ifPresent(record -> newNames.put(idOf(name, record), name));
+          if (change.previous().isPresent()) {
+            long id = idOf(name, change.previous().get());
+            newNames.putIfAbsent(id, name);
+            newRetired.put(id, change.commit());
+          }
+          if (change.value().isPresent()) {
+            long id = idOf(name, change.value().get());
+            newNames.put(id, name);
+            written.put(id, change.commit());
+          }
         }
       } catch (InvalidRequestException unreadable) {
         LOG.warn("Grants on a table do not apply, because its record is unreadable", unreadable);
       }
     }
-    return new TableOwners(newNames, newReservations);
+    // Altering or renaming a table replaces its record by another with the same id.
+    written.forEach(
+        (id, at) ->
+            newRetired.computeIfPresent(id, (any, end) -> end.compareTo(at) > 0 ? end : null));
+    return new TableOwners(newNames, newReservations, newRetired);
   }
 
   private static long idOf(TableName name, Bytes record) {

@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.txn;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.client.internal.keyvalue.Wire;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.region.RegionCalls;
@@ -13,13 +14,14 @@ import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.Op;
 import io.arrowraft.runtime.LruCache;
+import io.arrowraft.runtime.security.GrantAuthority;
+import io.arrowraft.runtime.security.GrantAuthority.LockStatus;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +42,7 @@ public final class LockResolver {
 
   private final RegionCalls calls;
   private final LockCleanup cleanup;
-  private final LruCache<Long, TransactionStatus.Final> ended;
+  private final LruCache<Primary, TransactionStatus.Final> ended;
   private final Counter resolved;
 
   public LockResolver(RegionCalls calls) {
@@ -132,6 +134,16 @@ public final class LockResolver {
           all.thenCompose(before -> end(ofOwner, callerTs, passed, backoff).thenApply(before::and));
     }
     return all;
+  }
+
+  /**
+   * Identifies a transaction. Its start timestamp does not suffice, because an untrusted client can
+   * create locks with the start timestamp of another transaction.
+   */
+  private record Primary(ByteString key, long startTs) {
+    static Primary of(LockInfo lock) {
+      return new Primary(lock.getPrimaryLock(), lock.getLockVersion());
+    }
   }
 
   /** Groups locks by transaction and lock type. */
@@ -230,8 +242,7 @@ public final class LockResolver {
   }
 
   /**
-   * Determines a transaction's outcome, and rolls it back if it has expired. The cache is bypassed,
-   * because an untrusted client can create locks with the start timestamp of another transaction.
+   * Determines a transaction's outcome, and rolls it back if it has expired.
    *
    * @return the commit timestamp, 0 if it was rolled back, or empty if it is still undecided
    */
@@ -239,22 +250,41 @@ public final class LockResolver {
     LockInfo lock = primaryLock(primary, startTs, Long.MAX_VALUE);
     return calls
         .operation(backoff -> currentStatus(lock, 0, backoff))
-        .thenApply(
-            status ->
-                status instanceof TransactionStatus.Final outcome
-                    ? OptionalLong.of(outcome.commitVersion())
-                    : OptionalLong.empty());
+        .thenApply(TransactionStatus::outcome);
+  }
+
+  /** Like {@link #outcome}, but treats the transaction as expired. */
+  public CompletableFuture<OptionalLong> decide(Bytes primary, long startTs) {
+    LockInfo lock = primaryLock(primary, startTs, 0);
+    return calls
+        .operation(backoff -> statusAt(Timestamps.MAX, lock, 0, backoff))
+        .thenApply(TransactionStatus::outcome);
+  }
+
+  /** Implements {@link GrantAuthority#statusOfLock}. */
+  public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
+    List<LockInfo> found = new ArrayList<>();
+    return calls.operation(
+        backoff ->
+            new RangeLocks(calls, this, startTs)
+                .forEach(key, key.next(), found::add, backoff)
+                .thenCompose(
+                    scanned ->
+                        found.isEmpty() || found.get(0).getLockVersion() != startTs
+                            ? CompletableFuture.completedFuture(new TransactionStatus.Alive(false))
+                            : status(found.get(0), callerTs, backoff))
+                .thenApply(TransactionStatus::toLockStatus));
   }
 
   private CompletableFuture<TransactionStatus> currentStatus(
       LockInfo lock, long callerTs, Backoff backoff) {
-    return calls
-        .timestamp(backoff)
-        .thenCompose(
-            now ->
-                checkStatus(lock, callerTs, now, false, backoff)
-                    .thenCompose(
-                        response -> resolveStatus(lock, callerTs, now, response, backoff)));
+    return calls.timestamp(backoff).thenCompose(now -> statusAt(now, lock, callerTs, backoff));
+  }
+
+  private CompletableFuture<TransactionStatus> statusAt(
+      long now, LockInfo lock, long callerTs, Backoff backoff) {
+    return checkStatus(lock, callerTs, now, false, backoff)
+        .thenCompose(response -> resolveStatus(lock, callerTs, now, response, backoff));
   }
 
   private static LockInfo primaryLock(Bytes primary, long startTs, long ttlMillis) {
@@ -268,7 +298,7 @@ public final class LockResolver {
 
   private CompletableFuture<TransactionStatus> status(
       LockInfo lock, long callerTs, Backoff backoff) {
-    TransactionStatus.Final known = ended.get(lock.getLockVersion());
+    TransactionStatus.Final known = ended.get(Primary.of(lock));
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
@@ -276,7 +306,7 @@ public final class LockResolver {
         .thenApply(
             status -> {
               if (status instanceof TransactionStatus.Final outcome) {
-                ended.put(lock.getLockVersion(), outcome);
+                ended.put(Primary.of(lock), outcome);
                 resolved.increment();
               }
               return status;
@@ -362,10 +392,5 @@ public final class LockResolver {
       case TTLExpirePessimisticRollback, LockNotExistDoNothing -> new TransactionStatus.Unlocked();
       case MinCommitTSPushed, UNRECOGNIZED -> new TransactionStatus.Alive(false);
     };
-  }
-
-  /** Returns the cached outcome of a transaction, if any. For tests. */
-  Optional<TransactionStatus.Final> cachedOutcome(long startTs) {
-    return Optional.ofNullable(ended.get(startTs));
   }
 }

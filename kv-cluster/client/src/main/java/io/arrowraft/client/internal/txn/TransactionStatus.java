@@ -1,7 +1,28 @@
 package io.arrowraft.client.internal.txn;
 
+import io.arrowraft.runtime.security.GrantAuthority.LockStatus;
+import io.arrowraft.runtime.security.GrantAuthority.LockStatus.State;
+import java.util.OptionalLong;
+
 /** The status of a transaction, as determined from its primary key. */
 sealed interface TransactionStatus {
+  /** Returns the {@link Final#commitVersion}, or empty if the transaction is undecided. */
+  default OptionalLong outcome() {
+    return this instanceof Final decided
+        ? OptionalLong.of(decided.commitVersion())
+        : OptionalLong.empty();
+  }
+
+  default LockStatus toLockStatus() {
+    if (this instanceof Committed committed) {
+      return new LockStatus(State.COMMITTED, committed.commitVersion());
+    }
+    if (this instanceof Alive alive) {
+      return new LockStatus(alive.pushed() ? State.PUSHED : State.ALIVE, 0);
+    }
+    return new LockStatus(this instanceof RolledBack ? State.ROLLED_BACK : State.ABANDONED, 0);
+  }
+
   /** A status that can no longer change. */
   sealed interface Final extends TransactionStatus {
     /**

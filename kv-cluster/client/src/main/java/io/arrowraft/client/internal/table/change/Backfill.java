@@ -128,7 +128,8 @@ final class Backfill {
                   page.continuation()
                       .map(next -> part.after(rows, next))
                       .orElseGet(() -> part.completedAfter(rows));
-              transaction.put(MetaKeys.fillPart(job.id(), part.number()), after.encode());
+              transaction.put(
+                  MetaKeys.fillPart(job.tableId(), job.id(), part.number()), after.encode());
               return new Added(after, violation);
             });
   }

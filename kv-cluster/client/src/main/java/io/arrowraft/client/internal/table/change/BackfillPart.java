@@ -9,9 +9,9 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Progress record for one range of rows in an index backfill. Encoded as a version byte followed by
- * the fields. The step that ends the backfill deletes all of the job's part records, so an
- * in-flight batch then fails with a conflict on its record.
+ * Progress record for one range of rows that a schema change scans. Encoded as a version byte
+ * followed by the fields. The step that ends the backfill deletes all of the job's part records, so
+ * an in-flight batch then fails with a conflict on its record.
  *
  * @param next the first row key that has not been read
  * @param end end key of the range, exclusive

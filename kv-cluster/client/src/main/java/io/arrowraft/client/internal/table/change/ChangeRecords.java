@@ -20,10 +20,8 @@ public final class ChangeRecords {
    * The subject of a job.
    *
    * @param tableId 0 before the change starts
-   * @param next the key at which a scan of the table continues; empty at the start
    */
-  public record JobSubject(
-      long id, TableName table, SchemaChange change, long tableId, Bytes next) {}
+  public record JobSubject(long id, TableName table, SchemaChange change, long tableId) {}
 
   private ChangeRecords() {}
 
@@ -37,7 +35,7 @@ public final class ChangeRecords {
           ErrorCode.CORRUPT_DATA,
           "Schema change " + job.id() + " is at a step that its kind of change does not have");
     }
-    return new JobSubject(job.id(), job.table(), job.change(), job.tableId(), job.fill().next());
+    return new JobSubject(job.id(), job.table(), job.change(), job.tableId());
   }
 
   public static boolean isBackfillPartOf(long tableId, Bytes stored) {

@@ -17,19 +17,17 @@ import io.arrowraft.table.ValueException;
 import io.arrowraft.table.evaluation.RowRules;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 
 /**
  * The steps of a job that adds a constraint or makes a column NOT NULL. The first step makes
  * writers enforce the constraint. After the fence, no transaction can commit a violating row, so it
  * suffices to read each row once, at any later timestamp and without locks.
  *
- * <p>Each round validates one page and stores its position in {@link Job#fill}, so another client
- * can take over.
+ * <p>Each round validates one page and stores its position in a {@link BackfillPart}, so another
+ * client can take over.
  */
 final class ConstraintValidation {
   private static final int PAGE_ROWS = 4096;
-  private static final int REASON_LENGTH_MAX = 4096;
 
   private ConstraintValidation() {}
 
@@ -65,10 +63,9 @@ final class ConstraintValidation {
         Optional.empty());
   }
 
-  /** Validates the next page of rows, and returns the update to apply to the job record. */
-  static CompletableFuture<UnaryOperator<Job>> nextPage(Transactions transactions, Job job) {
+  /** Validates the page of rows that begins at {@code start}. */
+  static CompletableFuture<CheckedPage> nextPage(Transactions transactions, Job job, Bytes start) {
     KeyRange rows = TableKeys.tableRange(job.tableId());
-    Bytes start = job.fill().next().isEmpty() ? rows.start() : job.fill().next();
     return transactions
         .timestamp()
         .thenApply(transactions::snapshotAt)
@@ -83,14 +80,14 @@ final class ConstraintValidation {
                                     schema ->
                                         snapshot
                                             .scan(start, rows.end(), PAGE_ROWS)
-                                            .thenApply(page -> validate(job, schema, page)))
+                                            .thenApply(page -> validate(schema, page)))
                                 .orElseGet(
                                     () ->
                                         CompletableFuture.completedFuture(
-                                            failing("the table was dropped")))));
+                                            CheckedPage.violated("the table was dropped")))));
   }
 
-  private static UnaryOperator<Job> validate(Job job, TableSchema schema, ScanPage page) {
+  private static CheckedPage validate(TableSchema schema, ScanPage page) {
     RowRules rules = new RowRules(schema);
     RowReader reader = new RowReader(schema);
     for (KeyValue pair : page.pairs()) {
@@ -98,26 +95,15 @@ final class ConstraintValidation {
       try {
         rules.check(row);
       } catch (ValueException violation) {
-        return failing(
-            "the existing row with %s is invalid. %s Update or delete such rows first."
-                .formatted(
-                    TableKeyFormatter.of(schema, pair.key().unsafeArray()),
-                    violation.getMessage()));
+        return CheckedPage.violated(
+            CheckedPage.Violation.ofRows(
+                "existing rows are invalid",
+                "the existing row with %s is invalid. %s Update or delete such rows first."
+                    .formatted(
+                        TableKeyFormatter.of(schema, pair.key().unsafeArray()),
+                        violation.getMessage())));
       }
     }
-    Job.Fill progress =
-        new Job.Fill(
-            page.continuation().orElse(Bytes.EMPTY),
-            job.fill().rowsDone() + page.pairs().size(),
-            0,
-            page.continuation().isEmpty(),
-            0);
-    return current -> current.filled(progress);
-  }
-
-  private static UnaryOperator<Job> failing(String reason) {
-    return job ->
-        job.failing(
-            Phase.ROLLING_BACK, reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
+    return new CheckedPage(page.pairs().size(), page.continuation(), Optional.empty());
   }
 }

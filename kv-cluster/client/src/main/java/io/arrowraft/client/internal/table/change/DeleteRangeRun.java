@@ -145,7 +145,10 @@ final class DeleteRangeRun {
 
   private DeleteRangeTask advance(
       DeleteRangeTask found, Bytes next, OptimisticTransaction transaction) {
-    return found.owner() == owner ? owned(found.at(next), transaction.timestamp()) : found;
+    // Every user can read the record, so it may contain a region boundary, but not the key of a
+    // row.
+    DeleteRangeTask advanced = deleteRangeDenied ? found : found.at(next);
+    return found.owner() == owner ? owned(advanced, transaction.timestamp()) : found;
   }
 
   private CompletableFuture<Boolean> finishTask(KeyRange keys) {

@@ -1,12 +1,12 @@
 package io.arrowraft.client.internal.table.change;
 
-import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableName;
 import java.util.Objects;
 
 /**
- * The persistent state of a schema change.
+ * The persistent state of a schema change. Every user can read it, so it must not contain keys or
+ * values of rows.
  *
  * @param tableId id of the table when the change started; 0 before that
  * @param objectId id of the index or column being changed, or the table's new id; 0 before the
@@ -63,28 +63,27 @@ record Job(
   }
 
   /**
-   * Progress of an index backfill.
+   * Progress of the scan that builds an index or checks the rows.
    *
-   * @param next the first row key that has not been assigned to a part; empty at the start
    * @param rowsDone number of rows read, excluding those counted in the part records
    * @param rowsExpected estimated total number of rows; 0 if unknown
    * @param parts number of ranges that the remaining rows are divided into, each with its own
    *     record; 0 if not divided
    */
-  record Fill(Bytes next, long rowsDone, long rowsExpected, boolean complete, int parts) {
-    static final Fill NONE = new Fill(Bytes.EMPTY, 0, 0, false, 0);
+  record Fill(long rowsDone, long rowsExpected, boolean complete, int parts) {
+    static final Fill NONE = new Fill(0, 0, false, 0);
 
     static Fill expecting(long rows) {
-      return new Fill(Bytes.EMPTY, 0, rows, false, 0);
+      return new Fill(0, rows, false, 0);
     }
 
     Fill inParts(int count) {
-      return new Fill(next, rowsDone, rowsExpected, complete, count);
+      return new Fill(rowsDone, rowsExpected, complete, count);
     }
 
     /** Returns the progress after all row ranges of the index backfill have completed. */
     Fill completed(long rowsOfParts) {
-      return new Fill(Bytes.EMPTY, rowsDone + rowsOfParts, rowsExpected, true, 0);
+      return new Fill(rowsDone + rowsOfParts, rowsExpected, true, 0);
     }
   }
 

@@ -72,7 +72,7 @@ final class JobCodec {
       out.writeLong(job.objectId());
       out.writeByte(job.state().code());
       out.writeLong(job.schemaVersion());
-      writeBytes(out, job.fill().next().unsafeArray());
+      writeBytes(out, new byte[0]); // Reserved.
       out.writeLong(job.fill().rowsDone());
       out.writeLong(job.fill().rowsExpected());
       out.writeBoolean(job.fill().complete());
@@ -172,12 +172,7 @@ final class JobCodec {
               in.readLong(),
               SchemaState.ofCode(in.readUnsignedByte()),
               in.readLong(),
-              new Job.Fill(
-                  Bytes.wrap(readBytes(in)),
-                  in.readLong(),
-                  in.readLong(),
-                  in.readBoolean(),
-                  version == BEFORE_PARTS ? 0 : checked(in.readInt())),
+              readFill(in, version),
               in.readBoolean(),
               in.readUTF(),
               in.readLong(),
@@ -188,6 +183,15 @@ final class JobCodec {
     } catch (IOException | SchemaException broken) {
       throw corrupt(key, broken.getMessage(), broken);
     }
+  }
+
+  private static Job.Fill readFill(DataInputStream in, int version) throws IOException {
+    readBytes(in); // Reserved.
+    return new Job.Fill(
+        in.readLong(),
+        in.readLong(),
+        in.readBoolean(),
+        version == BEFORE_PARTS ? 0 : checked(in.readInt()));
   }
 
   private static SchemaChange readChange(DataInputStream in) throws IOException {

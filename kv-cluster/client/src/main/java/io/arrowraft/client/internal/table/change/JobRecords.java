@@ -8,6 +8,7 @@ import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.internal.txn.Transactions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,14 +72,11 @@ final class JobRecords {
 
   /** Returns the progress record of each row range in a job's index backfill. */
   CompletableFuture<List<BackfillPart>> parts(Job job) {
-    return transactions
-        .timestamp()
-        .thenCompose(now -> parts(transactions.snapshotAt(now), job.id()));
+    return transactions.timestamp().thenCompose(now -> parts(transactions.snapshotAt(now), job));
   }
 
-  private static CompletableFuture<List<BackfillPart>> parts(
-      TransactionalReader reader, long jobId) {
-    Bytes prefix = MetaKeys.fillParts(jobId);
+  private static CompletableFuture<List<BackfillPart>> parts(TransactionalReader reader, Job job) {
+    Bytes prefix = MetaKeys.fillParts(job.tableId(), job.id());
     return reader
         .scan(prefix, MetaKeys.endOf(prefix), PARTS_MAX)
         .thenApply(
@@ -94,7 +92,14 @@ final class JobRecords {
   CompletableFuture<JobProgress> progress(TransactionalReader reader, Job job) {
     return job.fill().parts() == 0
         ? CompletableFuture.completedFuture(JobProgress.of(job, 0))
-        : parts(reader, job.id())
+        : parts(reader, job)
+            .exceptionallyCompose(
+                failure ->
+                    // Only users that may read the table see how many rows have been scanned.
+                    Async.cause(failure) instanceof InvalidRequestException denied
+                            && denied.code() == ErrorCode.PERMISSION_DENIED
+                        ? CompletableFuture.completedFuture(List.of())
+                        : CompletableFuture.failedFuture(failure))
             .thenApply(
                 parts ->
                     JobProgress.of(job, parts.stream().mapToLong(BackfillPart::rowsDone).sum()));

@@ -4,6 +4,7 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.OverloadedException;
+import io.arrowraft.client.internal.table.change.CheckedPage.Violation;
 import io.arrowraft.client.internal.table.change.Job.Phase;
 import io.arrowraft.client.internal.table.schema.DelegatedCalls;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
@@ -11,6 +12,8 @@ import io.arrowraft.client.internal.table.schema.SchemaLeases;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.client.internal.txn.Transactions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.SchemaException;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +59,9 @@ final class JobRunner {
   private long committedVersion;
 
   private Timestamp committedAt;
+
+  /** The violation that this runner found, or null. */
+  private Violation violation;
 
   JobRunner(
       Transactions transactions,
@@ -173,7 +180,8 @@ final class JobRunner {
   }
 
   private boolean over(Job job) {
-    ended.complete(job);
+    boolean foundHere = violation != null && violation.recorded().equals(job.failure());
+    ended.complete(foundHere ? job.failing(job.phase(), violation.detail()) : job);
     return true;
   }
 
@@ -219,21 +227,24 @@ final class JobRunner {
 
   private CompletableFuture<Void> running(Job job, Timestamp now) {
     if (job.cancelled() && JobStep.isCancellable(job)) {
-      return change(
-          job,
-          (transaction, current) ->
-              current.failing(Phase.ROLLING_BACK, "the change was cancelled"));
+      return rollBack(job, "the change was cancelled");
     }
     if (job.state() == SchemaState.BACKFILL && !job.fill().complete()) {
       return fill(job, now);
     }
     if (ConstraintValidation.appliesTo(job.change()) && !job.fill().complete()) {
-      return fenced(job, now)
-          .thenCompose(passed -> ConstraintValidation.nextPage(transactions, job))
-          .thenCompose(update -> change(job, (transaction, current) -> update.apply(current)));
+      return check(
+          job,
+          now,
+          start -> ConstraintValidation.nextPage(transactions, job, start),
+          reason -> rollBack(job, reason));
     }
     if (UnchangedCheck.pending(job).isPresent()) {
-      return checkUnchanged(job, now);
+      return check(
+          job,
+          now,
+          start -> UnchangedCheck.nextPage(transactions, job, start),
+          reason -> step(job, (current, schema) -> JobStep.reopened(current, schema, reason)));
     }
     return awaitFence(job, now)
         .thenCompose(
@@ -243,25 +254,60 @@ final class JobRunner {
                     : step(job, JobStep::next));
   }
 
-  /** Waits for the fence before a job that scans its table reads the first page. */
-  private CompletableFuture<Void> fenced(Job job, Timestamp now) {
-    // A stored scan position means that the wait for old-schema transactions has already completed.
-    return job.fill().next().isEmpty()
-        ? awaitFence(job, now)
-        : CompletableFuture.completedFuture(null);
+  /** Checks the next page of a table. The position is stored in the job's only part record. */
+  private CompletableFuture<Void> check(
+      Job job,
+      Timestamp now,
+      Function<Bytes, CompletableFuture<CheckedPage>> nextPage,
+      Function<String, CompletableFuture<Void>> fail) {
+    KeyRange rows = TableKeys.tableRange(job.tableId());
+    // A stored position means that the wait for old-schema transactions has already completed.
+    CompletableFuture<BackfillPart> position =
+        job.fill().parts() == 0
+            ? awaitFence(job, now).thenApply(passed -> BackfillPart.of(0, rows.start(), rows.end()))
+            : records
+                .parts(job)
+                .thenApply(
+                    parts ->
+                        parts.isEmpty()
+                            ? BackfillPart.of(0, rows.start(), rows.end())
+                            : parts.get(0));
+    return position.thenCompose(
+        part ->
+            nextPage
+                .apply(part.next())
+                .thenCompose(
+                    page ->
+                        page.violation().isPresent()
+                            ? fail.apply(found(page.violation().get()))
+                            : change(
+                                job,
+                                (transaction, current) ->
+                                    checked(transaction, current, part, page))));
   }
 
-  private CompletableFuture<Void> checkUnchanged(Job job, Timestamp now) {
-    return fenced(job, now)
-        .thenCompose(passed -> UnchangedCheck.nextPage(transactions, job))
-        .thenCompose(
-            result ->
-                result.violation().isPresent()
-                    ? step(
-                        job,
-                        (current, schema) ->
-                            JobStep.reopened(current, schema, result.violation().get()))
-                    : change(job, (transaction, current) -> current.filled(result.progress())));
+  private Job checked(
+      OptimisticTransaction transaction, Job job, BackfillPart part, CheckedPage page) {
+    if (job.fill().complete()) {
+      return job;
+    }
+    if (page.next().isEmpty()) {
+      return job.filled(job.fill().completed(part.rowsDone() + page.rows()));
+    }
+    transaction.put(
+        MetaKeys.fillPart(job.tableId(), jobId, 0),
+        part.after(page.rows(), page.next().get()).encode());
+    return job.filled(job.fill().inParts(1));
+  }
+
+  /** Keeps a violation for this runner's caller, and returns the reason to record. */
+  private String found(Violation found) {
+    violation = found;
+    return found.recorded();
+  }
+
+  private CompletableFuture<Void> rollBack(Job job, String reason) {
+    return change(job, (transaction, current) -> current.failing(Phase.ROLLING_BACK, reason));
   }
 
   /** Waits until no transaction can commit with the schema from before the job's last step. */
@@ -369,7 +415,7 @@ final class JobRunner {
                 return end(job, job.failing(Phase.FAILED, "the table was dropped"));
               }
               if (job.fill().parts() == 0) {
-                return filling.divide(job, schema.get()).thenCompose(parts -> divide(job, parts));
+                return filling.divide(schema.get()).thenCompose(parts -> divide(job, parts));
               }
               return records.parts(job).thenCompose(parts -> fill(job, parts, now));
             });
@@ -383,7 +429,9 @@ final class JobRunner {
             return current;
           }
           parts.forEach(
-              part -> transaction.put(MetaKeys.fillPart(jobId, part.number()), part.encode()));
+              part ->
+                  transaction.put(
+                      MetaKeys.fillPart(job.tableId(), jobId, part.number()), part.encode()));
           return current.filled(current.fill().inParts(parts.size()));
         });
   }
@@ -403,13 +451,15 @@ final class JobRunner {
     return filling
         .run(job, parts, until)
         .thenCompose(
-            violation ->
-                violation.isEmpty()
+            duplicate ->
+                duplicate.isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : change(
+                    : rollBack(
                         job,
-                        (transaction, current) ->
-                            current.failing(Phase.ROLLING_BACK, violation.get())));
+                        found(
+                            Violation.ofRows(
+                                "existing rows have the same key in the unique index",
+                                duplicate.get()))));
   }
 
   /**
@@ -422,7 +472,7 @@ final class JobRunner {
       return after;
     }
     for (int part = 0; part < parts; part++) {
-      transaction.delete(MetaKeys.fillPart(jobId, part));
+      transaction.delete(MetaKeys.fillPart(after.tableId(), jobId, part));
     }
     return after.filled(after.fill().inParts(0));
   }

@@ -45,11 +45,10 @@ final class ParallelBackfill {
     this.transactions = transactions;
   }
 
-  /** Divides the table's remaining rows into parts for the backfill. */
-  CompletableFuture<List<BackfillPart>> divide(Job job, TableSchema schema) {
+  /** Divides the table's rows into parts for the backfill. */
+  CompletableFuture<List<BackfillPart>> divide(TableSchema schema) {
     KeyRange rows = TableKeys.tableRange(schema.tableId());
-    Bytes start =
-        job.fill().next().isEmpty() ? Bytes.wrap(rows.start().toByteArray()) : job.fill().next();
+    Bytes start = rows.start();
     Bytes end = Bytes.wrap(rows.end().toByteArray());
     return transactions
         .regionStarts(start, end)
@@ -207,7 +206,7 @@ final class ParallelBackfill {
               transaction -> {
                 LeaseFence.bind(transaction);
                 return transaction
-                    .get(MetaKeys.fillPart(job.id(), part))
+                    .get(MetaKeys.fillPart(job.tableId(), job.id(), part))
                     .thenCompose(
                         stored ->
                             SchemaRecords.find(transaction, job.table())

@@ -18,23 +18,11 @@ import java.util.concurrent.CompletableFuture;
  * check runs while the table is closed to writes and after all transactions with the previous
  * schema have ended, so no write can commit between the check and the replacement of the rows.
  *
- * <p>Each round checks one page and stores its position in {@link Job#fill}. The check of a large
- * table therefore makes progress even if the job changes its owner.
+ * <p>Each round checks one page and stores its position in a {@link BackfillPart}. The check of a
+ * large table therefore makes progress even if the job changes its owner.
  */
 final class UnchangedCheck {
   private UnchangedCheck() {}
-
-  /**
-   * The result of checking one page of the table.
-   *
-   * @param violation reason why the table's rows may not be replaced; empty if no write has been
-   *     found so far
-   */
-  record Result(Job.Fill progress, Optional<String> violation) {
-    static Result violated(String reason) {
-      return new Result(Job.Fill.NONE, Optional.of(reason));
-    }
-  }
 
   /**
    * Returns the timestamp to check from, or empty if the job needs no check or has already passed
@@ -46,10 +34,9 @@ final class UnchangedCheck {
         : Optional.empty();
   }
 
-  static CompletableFuture<Result> nextPage(Transactions transactions, Job job) {
+  static CompletableFuture<CheckedPage> nextPage(Transactions transactions, Job job, Bytes start) {
     Timestamp since = pending(job).orElseThrow();
     KeyRange rows = TableKeys.tableRange(job.tableId());
-    Bytes start = job.fill().next().isEmpty() ? rows.start() : job.fill().next();
     return transactions
         .timestamp()
         .thenCompose(
@@ -59,15 +46,14 @@ final class UnchangedCheck {
             failure ->
                 Async.cause(failure) instanceof ArrowraftException known
                         && known.code() == ErrorCode.TIMESTAMP_TOO_OLD
-                    ? CompletableFuture.completedFuture(Result.violated(known.getMessage()))
+                    ? CompletableFuture.completedFuture(CheckedPage.violated(known.getMessage()))
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private static Result result(ChangePage page) {
+  private static CheckedPage result(ChangePage page) {
     if (!page.changes().isEmpty()) {
-      return Result.violated("the table was modified after it was read");
+      return CheckedPage.violated("the table was modified after it was read");
     }
-    Bytes next = page.rest().map(ChangeRange::start).orElse(Bytes.EMPTY);
-    return new Result(new Job.Fill(next, 0, 0, page.rest().isEmpty(), 0), Optional.empty());
+    return new CheckedPage(0, page.rest().map(ChangeRange::start), Optional.empty());
   }
 }

@@ -192,14 +192,20 @@ public final class MetaKeys {
     return Bytes.ofUtf8(JOBS);
   }
 
-  /** Returns the key of the progress record for one row range of an index backfill. */
-  public static Bytes fillPart(long jobId, int part) {
-    return Bytes.ofUtf8(
-        FILLS + HexFormat.of().toHexDigits(jobId) + "/" + HexFormat.of().toHexDigits(part));
+  /**
+   * Returns the key of the progress record for one row range that a schema change scans. The record
+   * contains keys of rows, so its key names the table whose readers may see it.
+   */
+  public static Bytes fillPart(long tableId, long jobId, int part) {
+    return Bytes.ofUtf8(text(fillParts(tableId, jobId)) + HexFormat.of().toHexDigits(part));
   }
 
-  public static Bytes fillParts(long jobId) {
-    return Bytes.ofUtf8(FILLS + HexFormat.of().toHexDigits(jobId) + "/");
+  public static Bytes fillParts(long tableId, long jobId) {
+    return Bytes.ofUtf8(text(fillParts(tableId)) + HexFormat.of().toHexDigits(jobId) + "/");
+  }
+
+  public static Bytes fillParts(long tableId) {
+    return Bytes.ofUtf8(FILLS + tableId + "/");
   }
 
   /** Returns the prefix of the backfill progress records of all schema changes. */
