@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.properties.HasName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -273,6 +274,35 @@ class DependencyRulesIT {
             "proto");
     List.of("sql-engine", "sql-mysql", "sql-flight")
         .forEach(module -> check(module, allowed, ROCKS));
+  }
+
+  /** A Spark session substitutes variables in SQL text, and runs any statement that it finds. */
+  @Test
+  void sqlServerPassesNoTextToSparkSessions() {
+    Set<String> parsing =
+        Set.of(
+            "sql", "sqlParser", "expr", "selectExpr", "filter", "where", "table", "executeCommand");
+    noClasses()
+        .that()
+        .resideInAPackage("io.arrowraft.sql..")
+        .and()
+        .doNotHaveFullyQualifiedName("io.arrowraft.sql.route.ExternalAccess")
+        .should()
+        .accessTargetWhere(
+            describe(
+                "parses text in a Spark session",
+                access ->
+                    parsing.contains(access.getName())
+                        && access
+                            .getTargetOwner()
+                            .getName()
+                            .matches(
+                                "org\\.apache\\.spark\\.sql\\.(classic\\.|internal\\.)?"
+                                    + "(SparkSession|SQLContext|SessionState|Dataset|functions)\\$?")))
+        .orShould()
+        .dependOnClassesThat()
+        .haveNameMatching("org\\.apache\\.spark\\..*\\.(SparkSqlParser|VariableSubstitution)")
+        .check(classes);
   }
 
   @Test

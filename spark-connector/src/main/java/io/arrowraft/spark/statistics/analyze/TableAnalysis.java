@@ -68,7 +68,7 @@ public final class TableAnalysis {
     LONGEST;
 
     String sql(Column column) {
-      String name = QuotingUtils.quoteIdentifier(column.name());
+      String name = alias(column);
       String length =
           column.type().isVariableLength()
               ? "octet_length(" + name + ")"
@@ -151,15 +151,21 @@ public final class TableAnalysis {
   }
 
   private Map<Long, ColumnDistribution> distributions(List<Column> columns, long count) {
+    Dataset<Row> values =
+        rows.select(
+            columns.stream()
+                .map(each -> rows.col(QuotingUtils.quoteIdentifier(each.name())).as(alias(each)))
+                .toArray(org.apache.spark.sql.Column[]::new));
     Row measures =
-        rows.selectExpr(columns.stream().map(TableAnalysis::measures).toArray(String[]::new))
+        values
+            .selectExpr(columns.stream().map(TableAnalysis::measures).toArray(String[]::new))
             .collectAsList()
             .get(0);
     List<Row> sample =
-        (count > SAMPLE_ROWS ? rows.sample(SAMPLE_ROWS / count, schema.tableId()) : rows)
+        (count > SAMPLE_ROWS ? values.sample(SAMPLE_ROWS / count, schema.tableId()) : values)
             .selectExpr(
                 columns.stream()
-                    .map(column -> physical(column, QuotingUtils.quoteIdentifier(column.name())))
+                    .map(column -> physical(column, alias(column)))
                     .toArray(String[]::new))
             .collectAsList();
     Map<Long, ColumnDistribution> found = new TreeMap<>();
@@ -203,6 +209,11 @@ public final class TableAnalysis {
                     index.unique()
                         && index.state().reads()
                         && index.columnIds().equals(List.of(column.id())));
+  }
+
+  /** Names a column in SQL text, where Spark would substitute a name such as ${env:HOME}. */
+  private static String alias(Column column) {
+    return "c" + column.id();
   }
 
   private static String measures(Column column) {

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.spark.catalog.ddl.TableProperties;
+import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.SessionlessSpark;
-import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.metadata.TextResults;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
@@ -24,16 +24,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedProcedure;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedTable;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.Literal$;
+import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
+import org.apache.spark.sql.catalyst.plans.logical.AnalyzeColumn;
+import org.apache.spark.sql.catalyst.plans.logical.AnalyzeTable;
+import org.apache.spark.sql.catalyst.plans.logical.Call;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.read.LocalScan;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
+import scala.Option;
+import scala.collection.immutable.Map$;
 
 /**
  * Parses {@code TRUNCATE}, {@code ANALYZE}, {@code CALL} and the statements about partitions. Those
- * that read or delete many rows run on Spark, as text that consists of names and literals.
+ * that read or delete many rows run on Spark, which receives them as plans.
  */
 final class MaintenanceStatements {
   private static final Map<String, List<String>> PARAMETERS =
@@ -63,7 +75,7 @@ final class MaintenanceStatements {
     return schemas -> {
       TableSchema table = schemas.catalog().existingTable(schemas.resolve(name, Privilege.DROP));
       schemas.foreignKeys().requireUnreferenced(table, "delete partitions of", List.of());
-      return onSpark(schemas, verb, table, SqlText.join(clause));
+      return onPartitions(schemas, verb, table, SqlText.join(clause));
     };
   }
 
@@ -72,7 +84,7 @@ final class MaintenanceStatements {
     String clause = tokens.atEnd() ? "" : SqlText.join(partition(tokens));
     return SchemaStatement.readOnly(
         schemas ->
-            onSpark(
+            onPartitions(
                 schemas,
                 "SHOW PARTITIONS",
                 schemas.catalog().existingTable(schemas.resolve(name, Privilege.SELECT)),
@@ -89,12 +101,42 @@ final class MaintenanceStatements {
     return tokens.rest();
   }
 
-  private static StatementResult onSpark(
+  /** Parses a command about partitions, and applies it to a table whose name is resolved. */
+  private static StatementResult onPartitions(
       SchemaExecutor schemas, String verb, TableSchema table, String clause) {
+    LogicalPlan command = new CatalystSqlParser().parsePlan(verb + " t " + clause);
     return schemas.executeOnSpark(
-        "%s %s.%s %s"
-            .formatted(
-                verb, SessionlessSpark.CATALOG, SqlQuoting.table(table.tableName()), clause));
+        command.withNewChildren(Trees.seq(List.of(relation(table, verb)))));
+  }
+
+  private static LogicalPlan relation(TableSchema table, String command) {
+    TableName name = table.tableName();
+    return new UnresolvedTable(
+        Trees.seq(List.of(SessionlessSpark.CATALOG, name.namespace(), name.name())),
+        command,
+        false);
+  }
+
+  private static StatementResult callOnSpark(
+      SchemaExecutor schemas, String procedure, Stream<Object> arguments) {
+    return schemas.executeOnSpark(
+        new Call(
+            new UnresolvedProcedure(
+                Trees.seq(List.of(SessionlessSpark.CATALOG, "system", procedure))),
+            Trees.seq(arguments.<Expression>map(Literal$.MODULE$::apply).toList()),
+            true));
+  }
+
+  /** Parses the options of {@code ANALYZE TABLE} into its plan for a table. */
+  private static UnaryOperator<LogicalPlan> analysis(TokenCursor tokens) {
+    if (tokens.accept("FOR", "ALL", "COLUMNS")) {
+      return table -> new AnalyzeColumn(table, Option.empty(), true);
+    } else if (tokens.accept("FOR", "COLUMNS")) {
+      List<String> columns = tokens.commaSeparated(tokens::identifier);
+      return table -> new AnalyzeColumn(table, Option.apply(Trees.seq(columns)), false);
+    }
+    boolean noScan = tokens.accept("NOSCAN");
+    return table -> new AnalyzeTable(table, Map$.MODULE$.empty(), noScan);
   }
 
   static SchemaStatement analyze(TokenCursor tokens) {
@@ -102,12 +144,7 @@ final class MaintenanceStatements {
     tokens.expect("TABLE");
     List<List<String>> names = tokens.commaSeparated(tokens::qualifiedName);
     boolean isSpark = tokens.accept("COMPUTE", "STATISTICS");
-    String clause =
-        tokens.accept("FOR", "ALL", "COLUMNS")
-            ? "FOR ALL COLUMNS"
-            : tokens.accept("FOR", "COLUMNS")
-                ? "FOR COLUMNS " + SqlQuoting.identifiers(tokens.commaSeparated(tokens::identifier))
-                : tokens.acceptAny("NOSCAN");
+    UnaryOperator<LogicalPlan> analysis = analysis(tokens);
     tokens.expectEnd();
     return schemas -> {
       List<List<String>> report = new ArrayList<>();
@@ -116,7 +153,7 @@ final class MaintenanceStatements {
             schemas
                 .catalog()
                 .existingTable(schemas.resolve(name, Privilege.SELECT, Privilege.INSERT));
-        onSpark(schemas, "ANALYZE TABLE", table, "COMPUTE STATISTICS " + clause);
+        schemas.executeOnSpark(analysis.apply(relation(table, "ANALYZE TABLE")));
         report.add(List.of(table.tableName().toString(), "analyze", "status", "OK"));
       }
       return isSpark
@@ -165,15 +202,12 @@ final class MaintenanceStatements {
                   .map(name -> List.of(name.split("\\.", -1))));
       case "analyze" ->
           schemas ->
-              schemas.executeOnSpark(
-                  "CALL %s.system.analyze(%s, %s)"
-                      .formatted(
-                          SessionlessSpark.CATALOG,
-                          SqlQuoting.string(
-                              schemas
-                                  .resolve(table, Privilege.SELECT, Privilege.INSERT)
-                                  .toString()),
-                          SqlQuoting.string(arguments.getOrDefault("columns", "*"))));
+              callOnSpark(
+                  schemas,
+                  procedure,
+                  Stream.of(
+                      schemas.resolve(table, Privilege.SELECT, Privilege.INSERT).toString(),
+                      arguments.getOrDefault("columns", "*")));
       case "warm" -> SchemaStatement.readOnly(warm(table, arguments));
       default ->
           SchemaStatement.readOnly(
@@ -189,13 +223,14 @@ final class MaintenanceStatements {
           timeout.get());
     }
     return schemas ->
-        schemas.executeOnSpark(
-            "CALL %s.system.warm(%s, %s%s)"
-                .formatted(
-                    SessionlessSpark.CATALOG,
-                    SqlQuoting.string(schemas.resolve(table, Privilege.SELECT).toString()),
-                    SqlQuoting.string(arguments.getOrDefault("columns", "*")),
-                    timeout.map(seconds -> ", " + seconds).orElse("")));
+        callOnSpark(
+            schemas,
+            "warm",
+            Stream.concat(
+                Stream.of(
+                    schemas.resolve(table, Privilege.SELECT).toString(),
+                    arguments.getOrDefault("columns", "*")),
+                timeout.map(Integer::valueOf).stream()));
   }
 
   private static boolean isUnique(Map<String, String> arguments) {

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
@@ -112,10 +113,10 @@ final class SchemaExecutor {
     return queries.execute((QueryPlan) query.plan(), query.parameters(), context);
   }
 
-  /** Runs Spark SQL without any check. */
-  StatementResult executeOnSpark(String sql) {
+  /** Runs a command on Spark without any check. */
+  StatementResult executeOnSpark(LogicalPlan command) {
     // Settings that are bound to this thread would hide those of the Spark session.
-    return SQLConf.withExistingConf(null, () -> queries.executeOnSpark(sql, context));
+    return SQLConf.withExistingConf(null, () -> queries.executeOnSpark(command, context));
   }
 
   /** Returns the stored name of a table or view, on which the user must have some privileges. */

@@ -186,7 +186,10 @@ final class ViewStatements {
         schemaMode.or(() -> oldMode).or(() -> Optional.of(DEFAULT_SCHEMA_MODE)),
         Optional.empty(),
         schemas.context().session().database().stream().toList(),
-        Map.of(SQLConf.ANSI_ENABLED().key(), "true"),
+        // A Spark application that reads the view must not substitute its own environment.
+        Map.of(
+            SQLConf.ANSI_ENABLED().key(), "true",
+            SQLConf.VARIABLE_SUBSTITUTE_ENABLED().key(), "false"),
         edited(oldProperties));
   }
 

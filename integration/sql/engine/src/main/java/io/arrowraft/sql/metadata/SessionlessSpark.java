@@ -6,6 +6,7 @@ import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableSchema;
+import java.time.ZoneId;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
@@ -19,12 +20,20 @@ public final class SessionlessSpark {
 
   private SessionlessSpark() {}
 
-  /** Runs an action with Spark's default settings and the time zone of the statement's session. */
+  /** Returns the settings of every parser, plan and Spark session of the server. */
+  public static SQLConf settings(ZoneId timeZone) {
+    SQLConf settings = new SQLConf();
+    settings.setConfString("spark.sql.session.timeZone", timeZone.getId());
+    settings.setConfString("spark.sql.ansi.enabled", "true");
+    settings.setConfString("spark.sql.parser.eagerEvalOfUnresolvedInlineTable", "false");
+    // Substitution would replace ${env:NAME} with the server's environment variable.
+    settings.setConfString(SQLConf.VARIABLE_SUBSTITUTE_ENABLED().key(), "false");
+    return settings;
+  }
+
+  /** Runs an action with the settings for the time zone of the statement's session. */
   public static <T> T withSettingsOf(StatementContext context, Supplier<T> action) {
-    SQLConf conf = new SQLConf();
-    conf.setConfString("spark.sql.session.timeZone", context.session().timeZone().getId());
-    conf.setConfString("spark.sql.ansi.enabled", "true");
-    return SQLConf.withExistingConf(conf, action::get);
+    return SQLConf.withExistingConf(settings(context.session().timeZone()), action::get);
   }
 
   /** Returns the connector's catalog, which uses the engine's client. */

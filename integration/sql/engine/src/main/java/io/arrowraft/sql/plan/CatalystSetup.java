@@ -3,6 +3,7 @@ package io.arrowraft.sql.plan;
 import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
 import io.arrowraft.sql.dialect.DialectRules;
+import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.text.Dialect;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -50,11 +51,7 @@ public final class CatalystSetup {
 
   /** Returns the settings under which the plans of a time zone are created and evaluated. */
   public static SQLConf settings(ZoneId timeZone) {
-    SQLConf settings = new SQLConf();
-    settings.setConfString("spark.sql.session.timeZone", timeZone.getId());
-    settings.setConfString("spark.sql.ansi.enabled", "true");
-    settings.setConfString("spark.sql.parser.eagerEvalOfUnresolvedInlineTable", "false");
-    return settings;
+    return SessionlessSpark.settings(timeZone);
   }
 
   /** The optimizer filters constant rows once, which does not repay generating code. */

@@ -1,9 +1,14 @@
 package io.arrowraft.sql.route;
 
+import io.arrowraft.sql.error.SqlErrors;
+import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.spark.sql.catalyst.parser.ParseException;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.classic.SparkSession;
 
 /**
  * Recognizes the statements of Spark SQL that read files or load code. Security does not depend on
@@ -38,6 +43,24 @@ final class ExternalAccess {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Parses an administrator's statement with Spark's full grammar, and makes the namespace of the
+   * client's session the current one. No other text of a client reaches a Spark session.
+   */
+  static LogicalPlan parse(SqlText text, SparkSession session, StatementContext context) {
+    context
+        .session()
+        .database()
+        .ifPresent(
+            name ->
+                session.sessionState().catalogManager().setCurrentNamespace(new String[] {name}));
+    try {
+      return session.sessionState().sqlParser().parsePlan(text.source());
+    } catch (ParseException invalid) {
+      throw SqlErrors.translate(invalid);
+    }
   }
 
   private static boolean isPath(Token name) {

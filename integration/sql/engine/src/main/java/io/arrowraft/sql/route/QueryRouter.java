@@ -16,7 +16,10 @@ import io.arrowraft.sql.text.SqlText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.classic.SparkSession;
 
 /** Runs each query in the server, in the coprocessors or on Spark, by cost. Thread-safe. */
 public final class QueryRouter implements AutoCloseable {
@@ -77,15 +80,20 @@ public final class QueryRouter implements AutoCloseable {
 
   /**
    * Runs a command of the connector that needs Spark jobs, such as {@code ANALYZE TABLE} or {@code
-   * CALL system.create_index(...)}. Names resolve in the session's namespace.
+   * CALL system.warm(...)}.
    *
-   * @param sql Spark SQL, which runs without any check. The caller checks the privileges, and
-   *     builds the text only from quoted names and literals
+   * @param command an unresolved plan with qualified names, which runs without any check. The
+   *     caller checks the privileges
    * @return an {@link UpdateResult} if the command has no result columns
    */
-  public StatementResult executeOnSpark(String sql, StatementContext context) {
+  public StatementResult executeOnSpark(LogicalPlan command, StatementContext context) {
+    return executeOnSpark(session -> command, context);
+  }
+
+  private StatementResult executeOnSpark(
+      Function<SparkSession, LogicalPlan> command, StatementContext context) {
     meters.onStart(Route.SPARK);
-    QueryResult result = spark.executeText(sql, context);
+    QueryResult result = spark.executeUnchecked(command, context);
     if (!result.columns().isEmpty()) {
       return result;
     }
@@ -117,7 +125,8 @@ public final class QueryRouter implements AutoCloseable {
       throw SqlError.UNSUPPORTED.exception(
           "%s is possible only in autocommit mode, and without placeholders.", feature.get());
     }
-    return Optional.of(executeOnSpark(text.source(), context));
+    return Optional.of(
+        executeOnSpark(session -> ExternalAccess.parse(text, session, context), context));
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.extensions.FinalRules;
 import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.sql.plan.CatalystSetup;
+import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
@@ -15,13 +15,13 @@ import io.arrowraft.sql.route.spark.SparkApplication;
 import io.arrowraft.sql.route.spark.SparkJob;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.StatementContext;
-import io.arrowraft.sql.text.Token;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
@@ -36,6 +36,7 @@ import org.apache.spark.sql.catalyst.plans.logical.RebalancePartitions;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.plans.logical.WithCTE;
+import org.apache.spark.sql.classic.Dataset;
 import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.QueryExecution;
@@ -89,12 +90,17 @@ final class SparkRoute implements AutoCloseable {
     return sessions.get(
         List.of(root.sparkContext(), zone),
         absent -> {
-          SparkSession session = root.newSession();
-          CollectionConverters.asJava(CatalystSetup.settings(zone).getAllConfs())
-              .forEach(session.conf()::set);
+          SparkSession session = newSession(root, zone);
           FinalRules.addTo(session);
           return session;
         });
+  }
+
+  private static SparkSession newSession(SparkSession root, ZoneId zone) {
+    SparkSession session = root.newSession();
+    CollectionConverters.asJava(SessionlessSpark.settings(zone).getAllConfs())
+        .forEach(session.conf()::set);
+    return session;
   }
 
   private QueryExecution query(
@@ -125,9 +131,10 @@ final class SparkRoute implements AutoCloseable {
             || plan instanceof LocalRelation);
   }
 
-  /** Runs Spark SQL in a new session, with the cluster as its default catalog. */
-  QueryResult executeText(String sql, StatementContext context) {
-    SparkSession session = context.await(application.session()).newSession();
+  /** Resolves and runs a plan in a new session, with the cluster as its default catalog. */
+  QueryResult executeUnchecked(Function<SparkSession, LogicalPlan> plan, StatementContext context) {
+    SparkSession session =
+        newSession(context.await(application.session()), context.session().timeZone());
     String catalog = "spark.sql.catalog." + CATALOG;
     session.conf().set(catalog, TikvCatalog.class.getName());
     engine
@@ -135,19 +142,8 @@ final class SparkRoute implements AutoCloseable {
         .options()
         .forEach((key, value) -> session.conf().set(catalog + "." + key, value));
     session.conf().set(SQLConf.DEFAULT_CATALOG().key(), CATALOG);
-    session
-        .conf()
-        .set(SQLConf.SESSION_LOCAL_TIMEZONE().key(), context.session().timeZone().getId());
     return start(
-        session,
-        context,
-        () -> {
-          context
-              .session()
-              .database()
-              .ifPresent(name -> session.sql("USE " + CATALOG + "." + Token.quoteName(name)));
-          return session.sql(sql).queryExecution();
-        });
+        session, context, () -> Dataset.ofRows(session, plan.apply(session)).queryExecution());
   }
 
   private QueryResult start(

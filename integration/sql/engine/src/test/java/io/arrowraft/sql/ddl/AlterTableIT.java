@@ -1,6 +1,7 @@
 package io.arrowraft.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
@@ -250,6 +251,30 @@ class AlterTableIT {
 
     assertThat(sql.rows("SHOW PARTITIONS t")).containsExactly("day=2026-01-03");
     assertThat(sql.rows("CALL system.analyze('t', columns => 'n')")).hasSize(2);
+  }
+
+  @Test
+  void keepsTheServersEnvironmentOutOfCommandsOnSpark() {
+    for (String variable : List.of("${env:PATH}", "${env:HOME}")) {
+      String quoted = "`" + variable + "`";
+      sql.run("CREATE OR REPLACE TABLE t (p STRING) PARTITIONED BY (p)");
+      for (String command :
+          List.of(
+              "CALL system.warm('t', '" + variable + "')",
+              "CALL system.analyze('t', '" + variable + "')",
+              "ANALYZE TABLE t COMPUTE STATISTICS FOR COLUMNS " + quoted,
+              "SHOW PARTITIONS t PARTITION (" + quoted + " = 'a')",
+              "ALTER TABLE t DROP PARTITION (" + quoted + " = 'a')")) {
+        assertThatThrownBy(() -> sql.session().execute(command), command)
+            .hasMessageContaining(variable);
+      }
+    }
+    sql.run(
+        "ALTER TABLE t ADD `${env:PATH}` INT",
+        "INSERT INTO t VALUES ('${env:PATH}', 1), ('b', 2)",
+        "TRUNCATE TABLE t PARTITION (p = '${env:PATH}')",
+        "ANALYZE TABLE t COMPUTE STATISTICS FOR ALL COLUMNS");
+    assertThat(sql.rows("SELECT * FROM t")).containsExactly("b|2");
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.runtime.rpc.ClusterIdentity;
 import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.spark.SparkContext$;
+import org.apache.spark.sql.classic.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -256,6 +258,62 @@ class SparkRouteIT {
         new TestSession(engine, engine.open(new WithoutAdmin(), Dialect.MYSQL, "test", () -> {}))) {
       other.fails(SqlError.PRIVILEGE_REQUIRED, sql);
     }
+  }
+
+  @Test
+  void noStatementReadsTheServersEnvironment() {
+    try (TestSession sql =
+        SqlFixture.session(SqlFixture.engine(), Dialect.SPARK, SqlFixture.newNamespace())) {
+      sql.run(
+          "CREATE TABLE t (id INT PRIMARY KEY, s STRING DEFAULT '${env:PATH}')",
+          "INSERT INTO t (id) VALUES (1)",
+          "CREATE VIEW v AS SELECT s, '${env:PATH}' AS c FROM t",
+          "SET arrowraft_route = 'spark'");
+      assertThat(sql.rows("SELECT *, '${env:PATH}' FROM v"))
+          .containsExactly("${env:PATH}|${env:PATH}|${env:PATH}");
+      String call = "('java.lang.System', 'getenv', 'PATH')";
+      for (String attempt :
+          List.of(
+              "SET spark.sql.variable.substitute = true",
+              "SET spark.sql.variable.substitute",
+              "SET -v",
+              "EXECUTE IMMEDIATE 'SELECT 1'",
+              "BEGIN SELECT '${env:PATH}'; END",
+              "SELECT * FROM IDENTIFIER('`${env:PATH}`')",
+              "SELECT IDENTIFIER('ref' || 'lect')" + call,
+              "SELECT system.builtin.reflect" + call,
+              "SELECT from_json('{}', '`${env:PATH}` ?')",
+              "CREATE TABLE u (s STRING DEFAULT reflect" + call + ")",
+              "CREATE TABLE u (s STRING DEFAULT IDENTIFIER('reflect')" + call + ")",
+              "CREATE TABLE u (s STRING DEFAULT current_user())",
+              "CREATE TABLE u (s STRING DEFAULT current_user)",
+              "CREATE TABLE u (s STRING) OPTIONS (k = reflect" + call + ")",
+              "ALTER TABLE t ALTER COLUMN s SET DEFAULT reflect" + call,
+              "ALTER TABLE t ADD COLUMN d STRING DEFAULT reflect" + call,
+              "ALTER TABLE t ADD CONSTRAINT c CHECK (s <> reflect" + call + ")")) {
+        assertThatThrownBy(() -> sql.session().execute(attempt), attempt)
+            .isInstanceOf(SqlException.class)
+            .hasMessageNotContaining(System.getenv("PATH"));
+      }
+      sql.run("CREATE VIEW w AS SELECT '${env:PATH}' AS c");
+      SparkSession application = SparkSession.getDefaultSession().get().newSession();
+      application.conf().set("spark.sql.catalog.own", TikvCatalog.class.getName());
+      SqlFixture.engine()
+          .context()
+          .location()
+          .options()
+          .forEach((key, value) -> application.conf().set("spark.sql.catalog.own." + key, value));
+      application.conf().set("spark.sql.variable.substitute", "true");
+      assertThat(application.table("own." + sql.namespace() + ".w").first().getString(0))
+          .isEqualTo("${env:PATH}");
+    }
+  }
+
+  @Test
+  void externalAccessDoesNotSubstituteVariables(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("ids.csv"), "13\n");
+    assertThat(session.rows("SELECT '${env:PATH}' FROM csv.`" + file + "`"))
+        .containsExactly("${env:PATH}");
   }
 
   private record WithoutAdmin() implements SqlUser {

@@ -22,7 +22,8 @@ final class SparkProperties {
   private SparkProperties() {}
 
   /**
-   * Returns the properties. The user's properties override the defaults.
+   * Returns the properties. The user's properties override the defaults, but cannot enable the
+   * substitution of variables in SQL text.
    *
    * @param scratch a private directory
    */
@@ -62,6 +63,7 @@ final class SparkProperties {
       all.put("spark.executor.userClassPathFirst", "true");
     }
     all.putAll(given);
+    all.put("spark.sql.variable.substitute", "false");
     return all;
   }
 
