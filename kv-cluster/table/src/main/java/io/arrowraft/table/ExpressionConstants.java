@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.regex.RegexSyntax;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -39,12 +40,30 @@ public final class ExpressionConstants {
   public static Pattern pattern(RowExpression.Call call) {
     String text = constant(call, 1, String.class);
     try {
-      return Pattern.compile(call.operator() == RowOperator.LIKE ? likeAsRegex(text) : text);
+      return Pattern.compile(
+          call.operator() == RowOperator.LIKE ? likeAsRegex(text) : withSteps(text));
     } catch (PatternSyntaxException invalid) {
       throw new SchemaException(
           "Invalid regular expression '%s': %s.".formatted(text, invalid.getDescription()),
           invalid);
     }
+  }
+
+  /**
+   * Adds an empty look-ahead to each branch and loop, so that a matcher can count the steps that
+   * read no character.
+   */
+  private static String withSteps(String pattern) {
+    StringBuilder regex = new StringBuilder();
+    for (RegexSyntax.Part part : RegexSyntax.parse(pattern).parts()) {
+      regex.append(
+          switch (part.kind()) {
+            case CHARACTER, OPEN -> part.java();
+            case CLOSE -> "(?=)" + part.java();
+            case ANCHOR, OR, QUANTIFIER -> part.java() + "(?=)";
+          });
+    }
+    return regex.toString();
   }
 
   /** Matches the text between wildcards at its first occurrence, so that nothing is retried. */

@@ -247,6 +247,22 @@ class StoredExpressionsTest {
   }
 
   @Test
+  void boundsPatternsThatBacktrackWithoutReading() {
+    Object[] row = {null, null, null, Struct.of(List.of("zip", "city"), List.of(1, "yy"))};
+    RowExpression city = column("address", "city");
+
+    assertThatThrownBy(
+            () -> checking(call(RowOperator.RLIKE, city, "((((){1000}){1000}){1000}){1000}x")))
+        .isInstanceOf(SchemaException.class)
+        .hasMessageContaining("repetitions");
+    RowRules rules =
+        new RowRules(checking(call(RowOperator.RLIKE, city, "y+" + "(a?|b?)".repeat(60) + "x")));
+    assertThatThrownBy(() -> rules.check(row))
+        .isInstanceOf(ValueException.class)
+        .hasMessageContaining("steps");
+  }
+
+  @Test
   void schemaRemembersColumnsThatBecameNotNull() {
     TableSchema schema = table().required("strict", DataType.INTEGER).build();
     for (String name : List.of("quantity", "customer")) {

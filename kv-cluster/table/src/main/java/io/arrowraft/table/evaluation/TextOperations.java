@@ -17,7 +17,7 @@ final class TextOperations {
   /** Maximum length of a string that a function builds, in UTF-16 units. No row is that large. */
   private static final int LENGTH_MAX = 1 << 24;
 
-  /** Maximum number of characters that one pattern match may examine. */
+  /** Maximum number of characters and branches that one pattern match may examine. */
   private static final int MATCH_STEPS_MAX = 50_000_000;
 
   private TextOperations() {}
@@ -162,7 +162,8 @@ final class TextOperations {
 
   private static boolean find(Pattern pattern, String text) {
     try {
-      return pattern.matcher(new StepLimitedText(text)).find();
+      // With transparent bounds, each look-ahead requests the length of the text.
+      return pattern.matcher(new StepLimitedText(text)).useTransparentBounds(true).find();
     } catch (StackOverflowError tooDeep) {
       // java.util.regex recurses once for each repetition of a group.
       throw new ValueException("the value is too long for the pattern " + pattern, tooDeep);
@@ -178,17 +179,22 @@ final class TextOperations {
       this.text = text;
     }
 
-    @Override
-    public char charAt(int index) {
+    private void step() {
       if (++steps > MATCH_STEPS_MAX) {
         throw new ValueException(
             "matching the pattern takes more than " + MATCH_STEPS_MAX + " steps");
       }
+    }
+
+    @Override
+    public char charAt(int index) {
+      step();
       return text.charAt(index);
     }
 
     @Override
     public int length() {
+      step();
       return text.length();
     }
 

@@ -87,7 +87,8 @@ public final class SqlSettings {
   public static final Setting<Long> STATEMENTS_MEMORY =
       Setting.size("sql.total-memory-limit", "40% of the heap", values -> values.get(HEAP) / 5 * 2)
           .range("1MiB", "1TiB")
-          .description("Heap that all running statements together may use for buffered rows.");
+          .description(
+              "Heap that all running statements together may use for buffered rows and computed values.");
 
   public static final Setting<Long> STATEMENT_MEMORY =
       Setting.size(
@@ -95,7 +96,7 @@ public final class SqlSettings {
               "half of sql.total-memory-limit",
               values -> values.get(STATEMENTS_MEMORY) / 2)
           .range("64KiB", "1TiB")
-          .description("Heap that one statement may use for sorts, joins and other buffered rows.");
+          .description("Heap that one statement may use for buffered rows and computed values.");
 
   // Planning.
 

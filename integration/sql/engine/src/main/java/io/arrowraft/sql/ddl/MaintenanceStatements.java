@@ -3,6 +3,7 @@ package io.arrowraft.sql.ddl;
 import io.arrowraft.spark.catalog.ddl.TableProperties;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.metadata.TextResults;
 import io.arrowraft.sql.result.QueryResult;
@@ -31,7 +32,6 @@ import org.apache.spark.sql.catalyst.analysis.UnresolvedTable;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.Literal$;
-import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.AnalyzeColumn;
 import org.apache.spark.sql.catalyst.plans.logical.AnalyzeTable;
 import org.apache.spark.sql.catalyst.plans.logical.Call;
@@ -104,7 +104,7 @@ final class MaintenanceStatements {
   /** Parses a command about partitions, and applies it to a table whose name is resolved. */
   private static StatementResult onPartitions(
       SchemaExecutor schemas, String verb, TableSchema table, String clause) {
-    LogicalPlan command = new CatalystSqlParser().parsePlan(verb + " t " + clause);
+    LogicalPlan command = new LimitedParser().parsePlan(verb + " t " + clause);
     return schemas.executeOnSpark(
         command.withNewChildren(Trees.seq(List.of(relation(table, verb)))));
   }

@@ -11,6 +11,7 @@ import com.alibaba.druid.sql.ast.expr.SQLNullExpr;
 import com.alibaba.druid.sql.ast.expr.SQLNumberExpr;
 import com.alibaba.druid.sql.dialect.mysql.visitor.MySqlASTVisitorAdapter;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.text.SqlText;
 import java.math.BigInteger;
 import java.util.Locale;
@@ -118,7 +119,11 @@ final class MySqlExpressions {
             }
           }
         });
-    return SqlText.join(SqlText.parse(SQLUtils.toMySqlString(expression)).tokens());
+    String sql = SqlText.join(SqlText.parse(SQLUtils.toMySqlString(expression)).tokens());
+    if (!(expression instanceof SQLLiteralExpr)) {
+      StoredConstants.check(new LimitedParser().parseExpression(sql));
+    }
+    return sql;
   }
 
   /** Rejects a function that may have another meaning in Spark than in MySQL. */

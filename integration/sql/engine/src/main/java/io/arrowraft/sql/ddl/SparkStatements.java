@@ -9,6 +9,7 @@ import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
@@ -37,7 +38,6 @@ import org.apache.spark.sql.catalyst.expressions.CheckConstraint;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
-import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.AddCheckConstraint;
 import org.apache.spark.sql.catalyst.plans.logical.AlterTableCommand;
 import org.apache.spark.sql.catalyst.plans.logical.ColumnDefinition;
@@ -91,15 +91,19 @@ final class SparkStatements {
     String sql =
         (text.dialect() == Dialect.SPARK ? head.source() : SqlText.join(head.tokens()))
             + (query < 0 ? "" : " SELECT 1");
-    LogicalPlan parsed = new CatalystSqlParser().parsePlan(sql);
+    LogicalPlan parsed = new LimitedParser().parsePlan(sql);
     Trees.list(parsed.expressions()).forEach(expression -> check(expression, text.dialect()));
+    Trees.list(parsed.expressions()).forEach(StoredConstants::check);
     return new SparkStatements(text, parsed).statement(query);
   }
 
   /** The connector analyzes stored expressions with all of Spark's functions and their meanings. */
   private static void check(Expression node, Dialect dialect) {
     if (node instanceof ColumnDefinition column && column.generationExpression().isDefined()) {
-      check(new CatalystSqlParser().parseExpression(column.generationExpression().get()), dialect);
+      Expression generation =
+          new LimitedParser().parseExpression(column.generationExpression().get());
+      check(generation, dialect);
+      StoredConstants.check(generation);
     }
     String function =
         node instanceof UnresolvedFunction call
@@ -200,7 +204,7 @@ final class SparkStatements {
     V2CreateTablePlan create = (V2CreateTablePlan) parsed;
     List<ColumnDefinition> columns =
         fields.stream()
-            .map(field -> ColumnDefinition.fromV1Column(field, new CatalystSqlParser()))
+            .map(field -> ColumnDefinition.fromV1Column(field, new LimitedParser()))
             .toList();
     return new CreateTable(create.name(), Trees.seq(columns), create.partitioning(), spec, false);
   }

@@ -3,6 +3,8 @@ package io.arrowraft.sql.ddl;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.limit.ExpressionLimits;
+import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.plan.ParameterSlot;
@@ -28,7 +30,6 @@ import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.expressions.Unevaluable;
-import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -67,7 +68,7 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     QueryPlan plan = schemas.planAsWritten(query);
     requireReadableBySpark(view, query, plan.analyzed());
     if (query.dialect() == Dialect.SPARK) {
-      new CatalystSqlParser().parseQuery(query.source());
+      new LimitedParser().parseQuery(query.source());
       return new ViewQuery(query.source(), plan.columns(), names(plan));
     }
     return equivalent(schemas, plan, withSparkLiterals(query))
@@ -84,7 +85,7 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
       SchemaExecutor schemas, QueryPlan plan, String sql) {
     QueryPlan spark;
     try {
-      new CatalystSqlParser().parseQuery(sql);
+      new LimitedParser().parseQuery(sql);
       spark = schemas.planAsWritten(SqlText.parse(sql, Dialect.SPARK));
     } catch (Exception rejected) { // Catalyst's exceptions are checked, but not declared.
       if (rejected instanceof ArrowraftException failure) {
@@ -196,7 +197,11 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     return resolved
         .transformDown(
             Trees.everywhere(
-                node -> isConstant(node) ? new Literal(node.eval(null), node.dataType()) : node))
+                node ->
+                    isConstant(node)
+                        ? new Literal(
+                            ExpressionLimits.applyEverywhere(node).eval(null), node.dataType())
+                        : node))
         .transformUp(Trees.everywhere(ViewQuery::portable))
         .sql();
   }

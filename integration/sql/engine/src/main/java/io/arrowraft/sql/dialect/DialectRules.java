@@ -7,6 +7,7 @@ import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
+import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.Token;
 import java.util.List;
@@ -75,6 +76,7 @@ public final class DialectRules {
       MysqlDateFunctions.define(table);
       MysqlJsonFunctions.define(table);
     }
+    ConstantCall.install(functions);
   }
 
   private static void dropForbidden(FunctionRegistryBase<?> registry) {

@@ -39,7 +39,8 @@ public final class SqlErrors {
         return translated;
       }
       known = direct(cause).orElse(known);
-      if (cause instanceof ArrowraftException || cause instanceof AnalysisException) {
+      if (cause instanceof ArrowraftException
+          || (cause instanceof AnalysisException && !(cause.getCause() instanceof SqlException))) {
         break;
       }
     }

@@ -3,6 +3,9 @@ package io.arrowraft.sql.plan;
 import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
 
 import io.arrowraft.sql.dialect.DialectRules;
+import io.arrowraft.sql.limit.ExpressionLimits;
+import io.arrowraft.sql.limit.ExpressionLimits.Limited;
+import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.text.Dialect;
 import java.time.ZoneId;
@@ -11,14 +14,18 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.spark.SparkConf;
+import org.apache.spark.sql.catalyst.QueryPlanningTracker;
 import org.apache.spark.sql.catalyst.analysis.Analyzer;
 import org.apache.spark.sql.catalyst.analysis.FakeV2SessionCatalog$;
 import org.apache.spark.sql.catalyst.analysis.RelationCache$;
 import org.apache.spark.sql.catalyst.catalog.InMemoryCatalog;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.ExtractSemiStructuredFields$;
 import org.apache.spark.sql.catalyst.optimizer.Optimizer;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.connector.catalog.CatalogManager;
 import org.apache.spark.sql.connector.catalog.DefaultCatalogManager;
@@ -94,7 +101,25 @@ public final class CatalystSetup {
     };
   }
 
-  LogicalPlan optimize(LogicalPlan analyzed) {
-    return optimizer.execute(analyzed);
+  /** Optimizes a plan. Its expressions are limited first, because the optimizer evaluates some. */
+  Limited optimize(LogicalPlan analyzed) {
+    Limited limited = ExpressionLimits.apply(analyzed);
+    return new Limited(
+        optimizer.execute(limited.plan()), limited.weight(), limited.hasLargeValues());
+  }
+
+  /**
+   * Computes a parsed constant of Spark's dialect within a small budget, and discards its value.
+   */
+  public static void evaluateWithLimits(Expression constant) {
+    LogicalPlan query =
+        new Project(seq(List.of(PlanTrees.alias(constant, "c"))), new OneRowRelation());
+    Analyzer analyzer = SPARK.analyzer(plan -> plan, plan -> plan, plan -> plan);
+    QueryPlanningTracker tracker = new QueryPlanningTracker(Option.empty());
+    try (ValueBudget budget = ValueBudget.withoutStatement()) {
+      SQLConf.withExistingConf(
+          planningSettings(ZoneOffset.UTC),
+          () -> budget.apply(() -> SPARK.optimize(analyzer.executeAndCheck(query, tracker))));
+    }
   }
 }

@@ -2,8 +2,9 @@ package io.arrowraft.sql.plan;
 
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
-import io.arrowraft.sql.dialect.BoundedCall;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.limit.ConstantCall;
+import io.arrowraft.sql.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
@@ -35,6 +36,7 @@ public final class Planning {
   private final Optional<String> database;
   private final QueryAnalysis analysis;
   private int expressionCount;
+  private double weight;
 
   Planning(SqlText text, Relations relations, Parameters parameters, StatementContext context) {
     this.text = text;
@@ -98,10 +100,11 @@ public final class Planning {
     CatalystSetup catalyst = CatalystSetup.of(text.dialect());
     LogicalPlan analyzed =
         PlanTrees.transformExpressions(
-            CorrelatedLimits.rewrite(parameters.replaceSessionValues(resolved)), BoundedCall::of);
+            CorrelatedLimits.rewrite(parameters.replaceSessionValues(resolved)),
+            ConstantCall::unwrap);
     if (relations.readsSystemTables()) {
       analyzed = parameters.bind(analyzed);
-      analyzed = SystemTableRows.substitute(analyzed, catalyst.optimize(analyzed), context);
+      analyzed = SystemTableRows.substitute(analyzed, catalyst.optimize(analyzed).plan(), context);
     }
     List<Expression> expressions = PlanTrees.expressions(analyzed);
     expressionCount += expressions.size();
@@ -109,8 +112,10 @@ public final class Planning {
     if (expressions.stream().anyMatch(Planning::isFrozenByOptimizer)) {
       relations.preventCaching();
     }
-    LogicalPlan optimized = catalyst.optimize(analyzed);
-    return new QueryPlan(analyzed, optimized, ResultColumns.of(analyzed), relations.tables());
+    Limited optimized = catalyst.optimize(analyzed);
+    weight += optimized.weight();
+    return new QueryPlan(
+        analyzed, optimized.plan(), ResultColumns.of(analyzed), relations.tables());
   }
 
   /** Returns a bound on the slots of the statement's parameters. A plan may use later ones. */
@@ -127,6 +132,11 @@ public final class Planning {
             && cast.child().foldable()
             && (!(cast.child() instanceof Literal literal)
                 || StatementTemplate.isRelativeDate(String.valueOf(literal.value()))));
+  }
+
+  /** Returns how many copies of its largest parameter the plan may build without a charge. */
+  int parameterCopies() {
+    return (int) weight;
   }
 
   int expressionCount() {

@@ -16,6 +16,7 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
@@ -116,7 +117,9 @@ final class QueryAnalysis {
                         ? GroupingRules.aggregateUngroupableColumns(
                             GroupingRules.removeEmptyGrouping(plan))
                         : plan))
-        .executeAndCheck(rewritten, new QueryPlanningTracker(Option.empty()));
+        .executeAndCheck(
+            PlanTrees.transformExpressions(rewritten, ConstantCall::ofOperator),
+            new QueryPlanningTracker(Option.empty()));
   }
 
   /** Resolves relations and checks function names. The analyzer calls it for each subquery, too. */
@@ -169,7 +172,7 @@ final class QueryAnalysis {
     Expression time = new Cast(travel.timestamp().get(), DataTypes.TimestampType, Option.empty());
     LogicalPlan query = new Project(seq(List.of(PlanTrees.alias(time, "t"))), new OneRowRelation());
     Object micros =
-        CatalystSetup.of(text.dialect()).optimize(analyze(query)) instanceof Project folded
+        CatalystSetup.of(text.dialect()).optimize(analyze(query)).plan() instanceof Project folded
                 && folded.projectList().head() instanceof Alias alias
                 && alias.child() instanceof Literal literal
             ? literal.value()

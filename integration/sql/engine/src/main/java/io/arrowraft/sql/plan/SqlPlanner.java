@@ -2,6 +2,7 @@ package io.arrowraft.sql.plan;
 
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.SessionState;
@@ -24,6 +25,9 @@ public final class SqlPlanner {
   private static final int PARAMETER_BYTES = 64;
   private static final int PLAN_BYTES = 12_000;
   private static final int EXPRESSION_BYTES = 800;
+
+  /** A plan with larger constants is not cached, so that each execution reserves their memory. */
+  private static final int CONSTANT_BYTES_MAX = 256 << 10;
 
   private final WritePlanner writes;
   private final PlanCache cache;
@@ -85,7 +89,9 @@ public final class SqlPlanner {
             context);
     return SQLConf.withExistingConf(
         CatalystSetup.planningSettings(context.session().timeZone()),
-        () -> planning.query(planning.parseQuery(query.tokens())));
+        () ->
+            ValueBudget.forPlanning(context)
+                .apply(() -> planning.query(planning.parseQuery(query.tokens()))));
   }
 
   /** Returns the result columns of a statement whose arguments are unknown; none for DML. */
@@ -163,10 +169,12 @@ public final class SqlPlanner {
       Relations relations = new Relations(context);
       Parameters parameters = new Parameters(template.parameters(), pinned, context);
       Planning planning = new Planning(text, relations, parameters, context);
+      ValueBudget constants = ValueBudget.forPlanning(context);
       PlannedStatement plan;
       try {
-        plan = plan(template.restore(pinned), planning);
+        plan = constants.apply(() -> plan(template.restore(pinned), planning));
       } catch (Exception failure) {
+        constants.close();
         // Catalyst throws checked exceptions without declaring them.
         if (!mayNeedConstants(failure) || !pinMore(template, parameters, pinned)) {
           throw failure;
@@ -174,15 +182,22 @@ public final class SqlPlanner {
         continue;
       }
       if (parameters.valueDependent().isEmpty()) {
+        int constantBytes = (int) Math.min(constants.usedBytes(), CONSTANT_BYTES_MAX);
         return new CachedPlan(
             plan,
             relations.dependencies(),
             relations.requirements(),
             parameters.sessionValues(),
             pinned,
-            relations.isCacheable() && !parameters.containsSessionConstant(),
-            PLAN_BYTES + EXPRESSION_BYTES * Math.min(planning.expressionCount(), 1 << 20));
+            relations.isCacheable()
+                && !parameters.containsSessionConstant()
+                && constantBytes < CONSTANT_BYTES_MAX,
+            planning.parameterCopies(),
+            PLAN_BYTES
+                + constantBytes
+                + EXPRESSION_BYTES * Math.min(planning.expressionCount(), 1 << 20));
       }
+      constants.close();
       pinned.or(parameters.valueDependent());
     }
   }

@@ -2,6 +2,7 @@ package io.arrowraft.sql.plan;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
@@ -20,7 +21,6 @@ import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.parser.AbstractSqlParser;
-import org.apache.spark.sql.catalyst.parser.AstBuilder;
 import org.apache.spark.sql.catalyst.parser.ParseException;
 import org.apache.spark.sql.catalyst.parser.ParserUtils;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.AliasedQueryContext;
@@ -88,15 +88,8 @@ final class TokenParser {
   }
 
   private <T> T parse(Function<AbstractSqlParser, T> rule) {
-    AstBuilder builder = new Builder();
     try {
-      return rule.apply(
-          new AbstractSqlParser() {
-            @Override
-            public AstBuilder astBuilder() {
-              return builder;
-            }
-          });
+      return rule.apply(new LimitedParser(new Builder()));
     } catch (Exception failure) {
       // Scala throws this checked exception without declaring it.
       if (failure instanceof ParseException invalid) {
@@ -187,7 +180,7 @@ final class TokenParser {
     }
   }
 
-  private final class Builder extends AstBuilder {
+  private final class Builder extends LimitedParser.Builder {
     @Override
     public LogicalPlan visitTableName(TableNameContext node) {
       rejectClauseAsAlias(node.tableAlias());

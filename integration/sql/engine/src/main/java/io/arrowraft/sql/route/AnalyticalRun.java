@@ -1,5 +1,6 @@
 package io.arrowraft.sql.route;
 
+import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 final class AnalyticalRun {
   private final AnalyticsQueue queue;
   private final StatementContext context;
+  private final ValueBudget constants;
   private CompletableFuture<Void> ticket;
   private boolean admitted;
 
@@ -27,6 +29,7 @@ final class AnalyticalRun {
   AnalyticalRun(AnalyticsQueue queue, StatementContext context) {
     this.queue = queue;
     this.context = context;
+    this.constants = ValueBudget.forPlanning(context);
     context.onCancel(this::interrupt);
   }
 
@@ -67,7 +70,8 @@ final class AnalyticalRun {
       blocked = Thread.currentThread();
     }
     try {
-      return call.get();
+      // Spark's optimizer evaluates constants, which the plan keeps.
+      return constants.apply(call);
     } catch (Exception failure) {
       // Scala code throws checked exceptions, such as InterruptedException, without declaring them.
       context.checkCancelled();

@@ -5,6 +5,7 @@ import io.arrowraft.spark.extensions.optimizer.PushDownRule;
 import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
 import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.sql.limit.LikeRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -41,6 +42,7 @@ record PushedPlan(LogicalPlan plan) {
           ConstantFolding$.MODULE$,
           NullPropagation$.MODULE$,
           UnwrapCastInBinaryComparison$.MODULE$,
+          LikeRules.showHarmless(),
           LikeSimplification$.MODULE$,
           BooleanSimplification$.MODULE$,
           PruneFilters$.MODULE$,
@@ -59,7 +61,7 @@ record PushedPlan(LogicalPlan plan) {
    * @param optimized an optimized plan with literals and connector tables
    */
   static PushedPlan of(LogicalPlan optimized) {
-    return new PushedPlan(repeat(INTO_SCANS, withScans(optimized)));
+    return new PushedPlan(repeat(INTO_SCANS, LikeRules.showAll().apply(withScans(optimized))));
   }
 
   private static LogicalPlan withScans(LogicalPlan plan) {

@@ -6,6 +6,11 @@ import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.extensions.FinalRules;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.limit.ExpressionLimits;
+import io.arrowraft.sql.limit.ExpressionLimits.Limited;
+import io.arrowraft.sql.limit.LikeRules;
+import io.arrowraft.sql.limit.MeteredAggregate;
+import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.QueryResult;
@@ -16,6 +21,7 @@ import io.arrowraft.sql.route.spark.SparkJob;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.StatementContext;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -23,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.spark.sql.ExperimentalMethods;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
@@ -36,6 +43,7 @@ import org.apache.spark.sql.catalyst.plans.logical.RebalancePartitions;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.plans.logical.WithCTE;
+import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.classic.Dataset;
 import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.execution.CommandExecutionMode;
@@ -48,6 +56,19 @@ import scala.jdk.javaapi.CollectionConverters;
 final class SparkRoute implements AutoCloseable {
   private static final String CATALOG = "tikv";
   private static final int SESSIONS_MAX = 16;
+
+  /**
+   * Configures the operators that buffer a number of rows, or that trust an estimate of their size,
+   * without counting their bytes. They spill to disk instead.
+   */
+  private static final Map<String, String> FOR_LARGE_VALUES =
+      Map.of(
+          "spark.sql.autoBroadcastJoinThreshold", "-1",
+          "spark.sql.adaptive.autoBroadcastJoinThreshold", "10MB",
+          "spark.sql.execution.topKSortFallbackThreshold", "1",
+          "spark.sql.windowExec.buffer.spill.size.threshold", "16MB",
+          "spark.sql.sortMergeJoinExec.buffer.spill.size.threshold", "16MB",
+          "spark.sql.cartesianProductExec.buffer.spill.size.threshold", "16MB");
 
   private final EngineContext engine;
   private final SparkApplication application;
@@ -67,31 +88,46 @@ final class SparkRoute implements AutoCloseable {
 
   /** Runs the analyzed plan of a query. Spark optimizes it, but resolves no names. */
   RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
-    SparkSession session = session(context);
-    long timestamp = context.reader().timestamp().value();
-    return start(session, context, () -> query(session, plan, parameters, timestamp)).rows();
+    Limited bound = bind(plan, parameters, context);
+    SparkSession session = session(context, bound.hasLargeValues());
+    return start(session, context, () -> query(session, bound.plan())).rows();
   }
 
   /** Returns the lines of Spark's physical plan. */
   List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
-    SparkSession session = session(context);
-    long timestamp = context.reader().timestamp().value();
-    Supplier<String> text =
-        () -> query(session, plan, parameters, timestamp).executedPlan().treeString();
+    Limited bound = bind(plan, parameters, context);
+    SparkSession session = session(context, bound.hasLargeValues());
+    Supplier<String> text = () -> query(session, bound.plan()).executedPlan().treeString();
     return new AnalyticalRun(queue, context)
         .interruptibly(() -> session.withActive(text::get))
         .lines()
         .toList();
   }
 
-  private SparkSession session(StatementContext context) {
+  private Limited bind(QueryPlan plan, Object[] parameters, StatementContext context) {
+    LogicalPlan bound =
+        binder.bind(plan.analyzed(), parameters, context.reader().timestamp().value());
+    return SessionlessSpark.withSettingsOf(
+        context, () -> ValueBudget.forPlanning(context).apply(() -> ExpressionLimits.apply(bound)));
+  }
+
+  private SparkSession session(StatementContext context, boolean largeValues) {
     SparkSession root = context.await(application.session());
     ZoneId zone = context.session().timeZone();
     return sessions.get(
-        List.of(root.sparkContext(), zone),
+        List.of(root.sparkContext(), zone, largeValues),
         absent -> {
           SparkSession session = newSession(root, zone);
+          if (largeValues) {
+            FOR_LARGE_VALUES.forEach(session.conf()::set);
+          }
+          ExperimentalMethods methods = session.experimental();
+          methods.extraOptimizations_$eq(Trees.seq(List.of(LikeRules.showAll())));
           FinalRules.addTo(session);
+          List<Rule<LogicalPlan>> rules = new ArrayList<>(Trees.list(methods.extraOptimizations()));
+          rules.add(LikeRules.hide());
+          rules.add(MeteredAggregate.rule());
+          methods.extraOptimizations_$eq(Trees.seq(rules));
           return session;
         });
   }
@@ -103,9 +139,8 @@ final class SparkRoute implements AutoCloseable {
     return session;
   }
 
-  private QueryExecution query(
-      SparkSession session, QueryPlan plan, Object[] parameters, long timestamp) {
-    LogicalPlan bound = binder.bind(plan.analyzed(), parameters, timestamp);
+  private static QueryExecution query(SparkSession session, LogicalPlan plan) {
+    LogicalPlan bound = plan;
     if (hasArbitraryPartitions(bound)) {
       bound = new RebalancePartitions(Trees.seq(List.of()), bound, Option.empty(), Option.empty());
     }

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.spark.SparkContext$;
+import org.apache.spark.SparkStatusTracker;
 import org.apache.spark.sql.classic.SparkSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -346,6 +347,47 @@ class SparkRouteIT {
                   "SELECT regexp_replace(s, 'a', 'x'), sum(size(sequence(0, id))) FROM t WHERE s RLIKE '^a' GROUP BY regexp_replace(s, 'a', 'x')"))
           .containsExactly("xb|2");
       session.fails(SqlError.VALUE_TOO_LONG, "SELECT repeat(s, 1000000000) FROM t");
+      assertThat(
+              session.rows(
+                  "SELECT array_sort(collect_list(s)), mode(id % 1), listagg(DISTINCT s) WITHIN GROUP (ORDER BY s) FROM t"))
+          .containsExactly("[ab, b]|0|abb");
+      session.run("INSERT INTO t VALUES (3, repeat('a', 200))");
+      for (String route : List.of("coprocessor", "spark")) {
+        session.run("SET arrowraft_route = '" + route + "'");
+        String like = "s LIKE '" + "%a".repeat(20) + "%b'";
+        assertThat(session.rows("SELECT " + like + " FROM t WHERE id = 3"))
+            .containsExactly("false");
+        assertThat(String.join("\n", session.rows("EXPLAIN SELECT id FROM t WHERE " + like)))
+            .doesNotContain("Filter ");
+        session.fails(
+            SqlError.INVALID_ARGUMENT, "SELECT s RLIKE '(((){1000}){1000}){1000}x' FROM t");
+      }
     }
+  }
+
+  @Test
+  void tasksShareTheMemoryOfTheirStatement() {
+    try (TestSession sql = SqlFixture.session(engine, Dialect.SPARK, namespace)) {
+      sql.run("SET arrowraft_route = 'spark'");
+      for (String value :
+          List.of(
+              "transform(sequence(0, 100), x -> repeat('x', 10000 + id))",
+              "collect_list(repeat('x', 1000 + id % 1))",
+              "listagg(string(id), repeat('x', 1000))",
+              "collect_list(repeat('x', 1000 + id % 1)) OVER ()")) {
+        sql.fails(
+            SqlError.MEMORY_LIMIT,
+            "SELECT max(hash(v)) FROM (SELECT " + value + " AS v FROM events)");
+      }
+      assertThat(sql.rows("SELECT size(collect_set(repeat('x', 1000 + id % 2))) FROM events"))
+          .containsExactly("2");
+      sql.run("SET max_execution_time = 2000");
+      sql.fails(
+          SqlError.STATEMENT_TIMEOUT,
+          "SELECT exists(a, x -> exists(a, y -> exists(a, z -> exists(a, w -> w < 0)))) FROM (SELECT sequence(id, 1000) AS a FROM range(1))");
+    }
+    // The endless task must release its core.
+    SparkStatusTracker status = SparkContext$.MODULE$.getActive().get().statusTracker();
+    EventsTable.await("no Spark task", () -> status.getExecutorInfos()[0].numRunningTasks() == 0);
   }
 }

@@ -15,9 +15,6 @@ import org.apache.spark.unsafe.types.UTF8String;
 
 /** MySQL's string functions. Positions start at 1, and count characters. */
 public final class MysqlStrings {
-  /** The longest string that a function builds from short arguments: MySQL's default packet. */
-  private static final long RESULT_BYTES_MAX = 64 << 20;
-
   private static final int EXCERPT_LENGTH = 60;
   private static final int BASE64_LINE_LENGTH = 76;
   private static final List<String> POSIX_CLASSES =
@@ -30,14 +27,6 @@ public final class MysqlStrings {
   /** Returns the start of a value, for an error message. */
   static String excerpt(UTF8String value) {
     return value.substring(0, EXCERPT_LENGTH) + (value.numChars() > EXCERPT_LENGTH ? "..." : "");
-  }
-
-  private static int checkLength(long count, long bytesEach) {
-    if (count > RESULT_BYTES_MAX / Math.max(1, bytesEach)) {
-      throw SqlError.VALUE_TOO_LONG.exception(
-          "A string of length %d would exceed the limit of %d bytes.", count, RESULT_BYTES_MAX);
-    }
-    return (int) count;
   }
 
   /** Clamps a position or length to a range in which negation and decrement do not overflow. */
@@ -56,7 +45,7 @@ public final class MysqlStrings {
   }
 
   public static byte[] resize(byte[] bytes, long length) {
-    return Arrays.copyOf(bytes, checkLength(length, 1));
+    return Arrays.copyOf(bytes, toInt(length));
   }
 
   public static int compare(byte[] left, byte[] right) {
@@ -64,9 +53,7 @@ public final class MysqlStrings {
   }
 
   public static UTF8String repeat(UTF8String text, long count) {
-    return count <= 0 || text.numBytes() == 0
-        ? UTF8String.EMPTY_UTF8
-        : text.repeat(checkLength(count, text.numBytes()));
+    return count <= 0 || text.numBytes() == 0 ? UTF8String.EMPTY_UTF8 : text.repeat(toInt(count));
   }
 
   public static UTF8String pad(UTF8String text, long length, UTF8String filler, boolean left) {
@@ -75,8 +62,7 @@ public final class MysqlStrings {
     } else if (length > text.numChars() && filler.numBytes() == 0) {
       return UTF8String.EMPTY_UTF8;
     }
-    int checked = checkLength(length, 1);
-    return left ? text.lpad(checked, filler) : text.rpad(checked, filler);
+    return left ? text.lpad(toInt(length), filler) : text.rpad(toInt(length), filler);
   }
 
   public static UTF8String trim(
@@ -220,7 +206,12 @@ public final class MysqlStrings {
               + " \\\\b.",
           excerpt(pattern));
     }
-    StringBuilder prefix = new StringBuilder(regex.indexOf('\\') < 0 ? "" : "(?U)");
+    if (regex.contains("[:^") || (regex.contains("--[") && regex.contains("]]"))) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The regular expression '%s' negates or subtracts a class in ICU's syntax. Write [^[:alpha:]] or [a-z&&[^x]].",
+          excerpt(pattern));
+    }
+    StringBuilder prefix = new StringBuilder("(?U)");
     for (char flag : flags.toString().toCharArray()) {
       prefix.append(
           switch (flag) {

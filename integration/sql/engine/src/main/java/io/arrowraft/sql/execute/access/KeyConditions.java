@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.execute.access.KeyCondition.Comparison;
 import io.arrowraft.sql.execute.runtime.CatalystBinder;
+import io.arrowraft.sql.limit.BoundedCall;
 import io.arrowraft.table.Column;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,8 @@ final class KeyConditions {
           mirrored ? comparison.left() : comparison.right());
     } else if (predicate instanceof StartsWith starts) {
       return compare(starts.left(), ScalarFunction.STARTS_WITH, starts.right());
+    } else if (predicate instanceof BoundedCall call && call.inner() instanceof Like like) {
+      return of(like);
     } else if (predicate instanceof Like like && CatalystBinder.isConstant(like.right())) {
       Supplier<Object> pattern = constants.apply(like.right());
       return compare(

@@ -6,6 +6,7 @@ import io.arrowraft.sql.execute.runtime.BufferMemory;
 import io.arrowraft.sql.execute.runtime.CatalystBinder;
 import io.arrowraft.sql.execute.runtime.HashKeys;
 import io.arrowraft.sql.execute.runtime.LocalRow;
+import io.arrowraft.sql.limit.ResultSizes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +43,7 @@ final class Accumulator {
   private final BufferMemory memory;
   private final int width;
   private final boolean distinct;
-  private final boolean sketch;
+  private final long sketchBytes;
   private final boolean retainsArguments;
   private final Expression filter;
   private final Expression[] arguments;
@@ -76,7 +77,8 @@ final class Accumulator {
             : binder.bind(clauses.filter().get(), input);
     boolean hasObjectState = function instanceof TypedImperativeAggregate;
     String name = function.prettyName();
-    this.sketch = hasObjectState && (name.contains("approx") || name.contains("sketch"));
+    boolean sketch = hasObjectState && (name.contains("approx") || name.contains("sketch"));
+    this.sketchBytes = sketch ? SKETCH_BYTES + (long) ResultSizes.ofConstants(function) : 0;
     this.retainsArguments = hasObjectState && !sketch;
     List<Expression> children =
         Trees.list(function.children()).stream()
@@ -112,7 +114,7 @@ final class Accumulator {
   }
 
   State newState() {
-    memory.add(BufferMemory.ENTRY_BYTES + 32L * width + (sketch ? SKETCH_BYTES : 0));
+    memory.add(BufferMemory.ENTRY_BYTES + 32L * width + sketchBytes);
     GenericInternalRow buffer;
     if (result instanceof ImperativeAggregate imperative) {
       buffer = new GenericInternalRow(width);

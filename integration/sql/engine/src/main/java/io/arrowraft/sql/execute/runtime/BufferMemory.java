@@ -1,19 +1,13 @@
 package io.arrowraft.sql.execute.runtime;
 
-import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
-import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
-import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
-import org.apache.spark.sql.catalyst.util.GenericArrayData;
-import org.apache.spark.sql.catalyst.util.MapData;
-import org.apache.spark.unsafe.types.UTF8String;
-import org.apache.spark.unsafe.types.VariantVal;
+import io.arrowraft.sql.limit.ValueSizes;
 
 /** Accounts for the heap that one buffer of an operator occupies. Sizes are estimates in bytes. */
 public final class BufferMemory {
   /** An entry of a hash table or a tree, with its share of the table. */
   public static final int ENTRY_BYTES = 64;
 
-  private static final long OBJECT_BYTES = 24;
+  private static final long OBJECT_BYTES = ValueSizes.OBJECT_BYTES;
 
   private final QueryRun run;
   private long bytes;
@@ -50,35 +44,10 @@ public final class BufferMemory {
   }
 
   public static long sizeOf(Object[] values) {
-    long size = OBJECT_BYTES + 4L * values.length;
-    for (Object value : values) {
-      size += sizeOfValue(value);
-    }
-    return size;
+    return ValueSizes.of(values);
   }
 
   public static long sizeOfValue(Object value) {
-    if (value == null) {
-      return 0;
-    } else if (value instanceof Number) {
-      return OBJECT_BYTES;
-    } else if (value instanceof UTF8String text) {
-      return 2 * OBJECT_BYTES + text.numBytes();
-    } else if (value instanceof byte[] binary) {
-      return OBJECT_BYTES + binary.length;
-    } else if (value instanceof GenericInternalRow struct) {
-      return sizeOf(struct.values());
-    } else if (value instanceof GenericArrayData array) {
-      return sizeOf(array.array());
-    } else if (value instanceof UnsafeRow struct) {
-      return 2 * OBJECT_BYTES + struct.getSizeInBytes();
-    } else if (value instanceof UnsafeArrayData array) {
-      return 2 * OBJECT_BYTES + array.getSizeInBytes();
-    } else if (value instanceof MapData map) {
-      return sizeOfValue(map.keyArray()) + sizeOfValue(map.valueArray());
-    } else if (value instanceof VariantVal variant) {
-      return sizeOfValue(variant.getValue()) + sizeOfValue(variant.getMetadata());
-    }
-    return 4 * OBJECT_BYTES;
+    return ValueSizes.of(value);
   }
 }

@@ -1,9 +1,10 @@
 package io.arrowraft.sql.execute.runtime;
 
 import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.sql.dialect.BoundedPattern;
 import io.arrowraft.sql.dialect.runtime.MysqlSleep;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.limit.BoundedCall;
+import io.arrowraft.sql.limit.LimitedExpression;
 import io.arrowraft.sql.plan.ParameterSlot;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.ExpressionWithRandomSeed;
 import org.apache.spark.sql.catalyst.expressions.In;
-import org.apache.spark.sql.catalyst.expressions.LambdaFunction;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.NamedLambdaVariable;
 import org.apache.spark.sql.catalyst.expressions.Nondeterministic;
@@ -117,9 +117,8 @@ public final class CatalystBinder {
       } else if (node instanceof In in && isHashable(in)) {
         return hashed(in);
       } else if (node instanceof Like like) {
-        return bounded(like);
-      } else if (node instanceof LambdaFunction lambda) {
-        return cancellable(lambda);
+        // The coprocessor route leaves here the patterns that the stores did not accept.
+        return bind(new BoundedCall(like));
       } else if (node instanceof StaticInvoke call && call.staticObject() == MysqlSleep.class) {
         Expression duration = bind(call.arguments().head());
         return new CallbackExpression(
@@ -128,7 +127,8 @@ public final class CatalystBinder {
                 duration.eval(row) instanceof Double seconds
                     ? MysqlSleep.sleep(seconds, run.context())
                     : null);
-      } else if (node instanceof StaticInvoke && isConstant(node)) {
+      } else if ((node instanceof StaticInvoke || node instanceof BoundedCall)
+          && isConstant(node)) {
         // Typically the conversion of a parameter, such as a string to a date.
         Expression call = copy(node);
         Supplier<Object> value = oncePerRun(() -> call.eval(LocalRow.EMPTY));
@@ -151,6 +151,10 @@ public final class CatalystBinder {
               node.origin(),
               () -> node.withNewChildrenInternal(Trees.seq(children).toIndexedSeq()));
       copy.copyTagsFrom(node);
+      if (copy instanceof LimitedExpression limited) {
+        limited.bindTo(run::values);
+        return limited;
+      }
       boolean seeded = Trees.field(node, "hideSeed").filter(Boolean.FALSE::equals).isPresent();
       if (copy instanceof ExpressionWithRandomSeed random && !seeded) {
         // The seed in the plan would give all sessions the same values.
@@ -186,35 +190,6 @@ public final class CatalystBinder {
             }
             return (wanted == null || keys.get().contains(null)) ? null : Boolean.FALSE;
           });
-    }
-
-    /**
-     * Catalyst's {@code LIKE} backtracks, and compiles a pattern that is no literal for each row.
-     */
-    private Expression bounded(Like like) {
-      Expression text = bind(like.left());
-      Expression pattern = bind(like.right());
-      Supplier<BoundedPattern> matcher = oncePerRun(() -> new BoundedPattern(like));
-      return new CallbackExpression(
-          DataTypes.BooleanType,
-          row -> {
-            Object value = text.eval(row);
-            Object wanted = value == null ? null : pattern.eval(row);
-            return wanted == null ? null : matcher.get().matches(value, wanted);
-          });
-    }
-
-    /** Nested higher-order functions can run for any time without returning a row. */
-    private Expression cancellable(LambdaFunction lambda) {
-      LambdaFunction bound = (LambdaFunction) copy(lambda);
-      Expression body =
-          new CallbackExpression(
-              bound.dataType(),
-              row -> {
-                run.context().checkCancelled();
-                return bound.function().eval(row);
-              });
-      return new LambdaFunction(body, bound.arguments(), bound.hidden());
     }
   }
 

@@ -3,6 +3,7 @@ package io.arrowraft.sql.execute.runtime;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class QueryRun {
   private Object[] parameters;
   private boolean readsLatest;
   private TransactionalReader reader;
+  private ValueBudget values;
   private long usedBytes;
   private long reservedBytes;
   private long rowsRead;
@@ -37,8 +39,8 @@ public final class QueryRun {
    *
    * @param latest whether to read the latest committed rows instead of the statement's snapshot
    */
-  public void begin(Object[] values, StatementContext statement, boolean latest) {
-    parameters = values;
+  public void begin(Object[] arguments, StatementContext statement, boolean latest) {
+    parameters = arguments;
     context = statement;
     readsLatest = latest;
     rowsRead = 0;
@@ -62,6 +64,10 @@ public final class QueryRun {
       if (reservedBytes > 0) {
         context.release(reservedBytes);
       }
+      if (values != null) {
+        values.close();
+        values = null;
+      }
       reservedBytes = 0;
       usedBytes = 0;
       skippedRows.clear();
@@ -77,6 +83,14 @@ public final class QueryRun {
 
   public StatementContext context() {
     return context;
+  }
+
+  /** Returns the budget of this execution's expressions. Most executions never need one. */
+  ValueBudget values() {
+    if (values == null) {
+      values = ValueBudget.forExecution(context);
+    }
+    return values;
   }
 
   public Object parameter(int slot) {

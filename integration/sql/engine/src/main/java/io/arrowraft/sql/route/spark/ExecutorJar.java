@@ -38,6 +38,7 @@ final class ExecutorJar {
           "org/HdrHistogram",
           "org/LatencyUtils",
           "com/google/protobuf",
+          "com/google/re2j",
           "com/google/rpc");
 
   private static final String SERVICES = "META-INF/services/";

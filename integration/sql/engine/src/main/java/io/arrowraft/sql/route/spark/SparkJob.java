@@ -3,6 +3,7 @@ package io.arrowraft.sql.route.spark;
 import io.arrowraft.spark.cluster.connection.SparkCallers;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +41,7 @@ public final class SparkJob implements AutoCloseable {
   public SparkJob(SparkSession session, StatementContext context) {
     this.session = session;
     this.context = context;
+    ValueBudget.registerTasks(group(), context);
   }
 
   /** Runs all stages of a query but the last. A command runs completely. */
@@ -85,11 +87,13 @@ public final class SparkJob implements AutoCloseable {
     spark.setJobGroup(
         group(), "SQL session " + context.session().id(), /* interruptOnCancel= */ true);
     spark.setLocalProperty("spark.scheduler.pool", "sql-" + id % POOLS);
+    spark.setLocalProperty(ValueBudget.TASK_PROPERTY, group());
     SparkCallers.setQuery(spark, context.query());
     try {
       return session.withActive(action::get);
     } finally {
       spark.clearJobGroup();
+      spark.setLocalProperty(ValueBudget.TASK_PROPERTY, null);
       SparkCallers.setQuery(spark, null);
     }
   }
@@ -106,6 +110,7 @@ public final class SparkJob implements AutoCloseable {
   /** Cancels the jobs, including those that Spark's own threads have yet to submit. */
   @Override
   public void close() {
+    ValueBudget.unregisterTasks(group());
     releaseMemory();
     SparkContext spark = session.sparkContext();
     if (spark.isStopped()) {

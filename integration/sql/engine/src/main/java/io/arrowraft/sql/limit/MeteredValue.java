@@ -1,0 +1,49 @@
+package io.arrowraft.sql.limit;
+
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.HigherOrderFunction;
+import scala.collection.immutable.IndexedSeq;
+
+/**
+ * Charges the value of its child after it is computed. That suffices for a child that selects or
+ * groups existing values, and for a higher-order function, whose elements are charged one by one.
+ */
+public final class MeteredValue extends LimitedExpression {
+  private static final long serialVersionUID = 1;
+
+  private final boolean element;
+
+  /**
+   * @param element whether the child is the body of a lambda function whose results are collected
+   */
+  MeteredValue(Expression child, boolean element) {
+    super(child);
+    this.element = element;
+  }
+
+  @Override
+  public Object eval(InternalRow input) {
+    ValueBudget.Share share = begin();
+    if (element) {
+      Object value = inner().eval(input);
+      share.budget().collect(value);
+      return value;
+    }
+    return share.hold(
+        inner() instanceof HigherOrderFunction
+            ? share.budget().collecting(() -> inner().eval(input))
+            : inner().eval(input));
+  }
+
+  /** A constant element is computed once, but collected many times. */
+  @Override
+  public boolean foldable() {
+    return !element && super.foldable();
+  }
+
+  @Override
+  LimitedExpression with(IndexedSeq<Expression> children) {
+    return new MeteredValue(children.head(), element);
+  }
+}
