@@ -17,7 +17,10 @@ interface Cursor<T> {
    */
   record Batch<T>(List<T> items, Optional<Bytes> continuation) {}
 
-  /** Returns up to {@code limit} items. A batch may be shorter even if more items follow. */
+  /**
+   * Returns up to {@code limit} items. A batch may be shorter even if more items follow. It has one
+   * more item if it would otherwise end between two rows with the same key of a unique index.
+   */
   Batch<T> fetch(boolean descending, Optional<Bytes> continuation, int limit);
 
   /** Returns whether all wanted items must be requested in one batch, to be consistent. */

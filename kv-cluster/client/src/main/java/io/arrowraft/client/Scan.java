@@ -74,7 +74,10 @@ public sealed class Scan<T> permits RowScan {
     return limit(Math.min(limit, 1)).stream().findFirst();
   }
 
-  /** Returns the first page. Every page except the last has {@code size} items. */
+  /**
+   * Returns the first page. Every page except the last has {@code size} items, or one more if a
+   * pessimistic transaction sees two rows with the last key of a unique index.
+   */
   public final Page<T> page(int size) {
     return page(size, null);
   }
@@ -108,10 +111,14 @@ public sealed class Scan<T> permits RowScan {
       }
     }
     if (items.size() >= left || key.isEmpty() || !cursor.hasMore(descending, key.get())) {
-      return new Page<>(items, Optional.empty());
+      return new Page<>(atMost(left, items), Optional.empty());
     }
     PageToken next = new PageToken(descending, limit - left + items.size(), key.get());
     return new Page<>(items, Optional.of(next.text()));
+  }
+
+  private static <T> List<T> atMost(long count, List<T> items) {
+    return items.size() <= count ? items : items.subList(0, (int) Math.max(0, count));
   }
 
   /** Does not split, because a transaction must stay on the thread that consumes the stream. */
@@ -135,9 +142,10 @@ public sealed class Scan<T> permits RowScan {
         }
         Cursor.Batch<T> batch =
             cursor.fetch(descending, continuation, (int) Math.min(left, batchSize));
-        fetched = batch.items().iterator();
+        List<T> items = atMost(left, batch.items());
+        fetched = items.iterator();
         continuation = batch.continuation();
-        left = continuation.isEmpty() ? 0 : left - batch.items().size();
+        left = continuation.isEmpty() ? 0 : left - items.size();
         batchSize = (int) Math.min(2L * batchSize, BATCH_MAX);
       }
       action.accept(fetched.next());

@@ -16,6 +16,7 @@ import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +41,9 @@ public final class IndexHandle {
   }
 
   /**
-   * Looks up a row in a unique index. Requires one non-NULL value for each index column.
+   * Looks up a row in a unique index. Requires one non-NULL value for each index column. If a
+   * transaction has written a row with these values, and its snapshot has another, the written one
+   * is returned.
    *
    * @throws InvalidRequestException if the index is not unique or the values do not match its
    *     columns
@@ -51,18 +54,11 @@ public final class IndexHandle {
         view -> {
           IndexSchema index = index(view.schema());
           Bytes key = distinctKey(view, index, values);
-          return reader
-              .get(key)
-              .thenCompose(
-                  found ->
-                      found.isEmpty()
-                          ? CompletableFuture.completedFuture(Optional.<Row>empty())
-                          : rows(view, index, reader, List.of(new KeyValue(key, found.get())))
-                              .thenApply(
-                                  rows ->
-                                      rows.stream()
-                                          .findFirst()
-                                          .map(row -> row.decode(view.codec()).row())));
+          return new PairReader(reader, view.schema(), index)
+              .get(List.of(key))
+              .thenCompose(entries -> rows(view, index, reader, entries))
+              .thenApply(
+                  rows -> rows.stream().findFirst().map(row -> row.decode(view.codec()).row()));
         });
   }
 
@@ -78,7 +74,7 @@ public final class IndexHandle {
         reader,
         view -> {
           IndexSchema index = index(view.schema());
-          IndexLookups lookups = new IndexLookups(table, reader);
+          IndexLookups lookups = new IndexLookups(table, new PairReader(reader, view.schema(), index));
           List<List<KeyValue>> entries = new ArrayList<>(keys.size());
           for (List<?> key : keys) {
             Object[] values = key.toArray();
@@ -98,14 +94,19 @@ public final class IndexHandle {
   private static List<List<StoredRow>> grouped(
       TableView view, List<List<KeyValue>> entries, List<Found> rows) {
     RowCodec codec = view.codec();
-    Map<Bytes, StoredRow> byEntry = new HashMap<>();
-    rows.forEach(row -> byEntry.computeIfAbsent(row.position(), absent -> row.decode(codec)));
+    Map<Bytes, Map<Bytes, StoredRow>> byEntry = new HashMap<>();
+    for (Found row : rows) {
+      byEntry
+          .computeIfAbsent(row.position(), absent -> new LinkedHashMap<>(2))
+          .computeIfAbsent(row.rowKey(), absent -> row.decode(codec));
+    }
     return entries.stream()
         .map(
             group ->
                 group.stream()
-                    .map(entry -> byEntry.get(entry.key()))
-                    .filter(Objects::nonNull)
+                    .map(KeyValue::key)
+                    .distinct()
+                    .flatMap(key -> byEntry.getOrDefault(key, Map.of()).values().stream())
                     .toList())
         .toList();
   }
@@ -168,7 +169,7 @@ public final class IndexHandle {
   CompletableFuture<RangePage> page(
       TableView view, TransactionalReader reader, RowQuery query, int limit) {
     IndexSchema index = index(view.schema());
-    return reader
+    return new PairReader(reader, view.schema(), index)
         .scan(QueryRange.ofEntries(view, index, query), limit)
         .thenCompose(
             entries ->
@@ -180,7 +181,7 @@ public final class IndexHandle {
    * Returns the keys and undecoded values of the rows that entries of this index refer to, in the
    * order of the entries.
    *
-   * @param entries pairs that {@code reader} returned
+   * @param entries pairs that a {@link PairReader} returned for {@code reader}
    */
   public CompletableFuture<List<KeyValue>> storedRows(
       TransactionalReader reader, List<KeyValue> entries) {
@@ -233,7 +234,7 @@ public final class IndexHandle {
         view.schema(), index, "an entry refers to row " + rowKey + ", which does not exist");
   }
 
-  private static Bytes rowKey(TableSchema schema, IndexSchema index, KeyValue entry) {
+  static Bytes rowKey(TableSchema schema, IndexSchema index, KeyValue entry) {
     try {
       return Bytes.wrap(
           IndexEntries.rowKeyOf(

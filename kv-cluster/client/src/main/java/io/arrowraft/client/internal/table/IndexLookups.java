@@ -2,7 +2,6 @@ package io.arrowraft.client.internal.table;
 
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.internal.keyvalue.ScanRange;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,13 +20,13 @@ final class IndexLookups {
   private static final int CONCURRENT_SCANS = 128;
 
   private final TableHandle table;
-  private final TransactionalReader reader;
+  private final PairReader reader;
   private final AtomicLong bytes = new AtomicLong();
 
   private final Map<ScanRange, List<KeyValue>> scans = new LinkedHashMap<>();
   private final Map<Bytes, List<KeyValue>> points = new TreeMap<>();
 
-  IndexLookups(TableHandle table, TransactionalReader reader) {
+  IndexLookups(TableHandle table, PairReader reader) {
     this.table = table;
     this.reader = reader;
   }
@@ -44,15 +43,13 @@ final class IndexLookups {
 
   /** Runs the lookups and returns all entries that they found. */
   CompletableFuture<List<KeyValue>> run() {
-    CompletableFuture<Map<Bytes, Bytes>> values =
-        points.isEmpty()
-            ? CompletableFuture.completedFuture(Map.of())
-            : reader.batchGet(points.keySet());
+    CompletableFuture<List<KeyValue>> values =
+        points.isEmpty() ? CompletableFuture.completedFuture(List.of()) : reader.get(points.keySet());
     return scanAll().thenCombine(values, (scanned, stored) -> all(stored));
   }
 
-  private List<KeyValue> all(Map<Bytes, Bytes> stored) {
-    stored.forEach((key, value) -> points.get(key).add(new KeyValue(key, value)));
+  private List<KeyValue> all(List<KeyValue> stored) {
+    stored.forEach(entry -> points.get(entry.key()).add(entry));
     List<KeyValue> all = new ArrayList<>();
     points.values().forEach(all::addAll);
     scans.values().forEach(all::addAll);

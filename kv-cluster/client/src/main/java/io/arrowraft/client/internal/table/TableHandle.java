@@ -433,7 +433,8 @@ public final class TableHandle {
 
   /**
    * Returns the first rows that match a query, up to {@code limit} or the client's scan limit.
-   * Fails with {@link ErrorCode#UNKNOWN_INDEX} if the query's index is not readable.
+   * Fails with {@link ErrorCode#UNKNOWN_INDEX} if the query's index is not readable. A page of a
+   * unique index can have two rows if the limit is 1: see {@link PairReader}.
    */
   public CompletableFuture<RowPage> scan(TransactionalReader reader, RowQuery query, int limit) {
     return reading(

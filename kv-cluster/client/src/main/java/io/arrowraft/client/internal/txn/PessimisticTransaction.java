@@ -113,7 +113,7 @@ public final class PessimisticTransaction implements WritableTransaction {
     return afterWrites(() -> reads.scan(range, limit));
   }
 
-  /** Returns the pairs of the snapshot, within ranges, whose keys the transaction has written. */
+  @Override
   public CompletableFuture<Map<Bytes, Bytes>> overwritten(List<ScanRange> ranges) {
     return afterWrites(() -> reads.overwritten(ranges));
   }

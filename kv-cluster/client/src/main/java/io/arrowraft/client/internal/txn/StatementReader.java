@@ -5,6 +5,7 @@ import io.arrowraft.client.internal.keyvalue.ScanRange;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,11 @@ public final class StatementReader implements TransactionalReader {
   @Override
   public CompletableFuture<ScanPage> scan(ScanRange range, int limit) {
     return transaction.afterWrites(() -> reads.scan(range, limit));
+  }
+
+  @Override
+  public CompletableFuture<Map<Bytes, Bytes>> overwritten(List<ScanRange> ranges) {
+    return transaction.afterWrites(() -> reads.overwritten(ranges));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.arrowraft.client.internal.keyvalue.ScanRange;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,5 +43,13 @@ public sealed interface TransactionalReader
   /** Returns whether a read of the key is served from the transaction's own writes. */
   default boolean hasWritten(Bytes key) {
     return false;
+  }
+
+  /**
+   * Returns the pairs of the snapshot, within ranges, that a pessimistic transaction's writes hide.
+   * Only such a transaction can replace a version that is newer than its snapshot.
+   */
+  default CompletableFuture<Map<Bytes, Bytes>> overwritten(List<ScanRange> ranges) {
+    return CompletableFuture.completedFuture(Map.of());
   }
 }

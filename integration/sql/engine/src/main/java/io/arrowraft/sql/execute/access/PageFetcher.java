@@ -3,22 +3,16 @@ package io.arrowraft.sql.execute.access;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.internal.keyvalue.ScanRange;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.client.internal.table.PairReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.sql.execute.runtime.QueryRun;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Fetches the pairs of a {@link KeySet} in pages that grow from small to large. A page takes one
@@ -33,16 +27,11 @@ final class PageFetcher {
   private static final int ROWS_PER_RANGE_MIN = 16;
 
   private final QueryRun run;
-  private final TransactionalReader reader;
+  private final PairReader reader;
   private final List<Bytes> points;
   private final Deque<ScanRange> ranges = new ArrayDeque<>();
   private final boolean descending;
   private final boolean ordered;
-
-  /** The transaction whose writes may hide entries that belong in the result; otherwise null. */
-  private PessimisticTransaction hiding;
-
-  private Function<KeyValue, Bytes> rowKeyOfEntry;
 
   private int pointsRead;
   private int pageRows;
@@ -53,7 +42,7 @@ final class PageFetcher {
    */
   PageFetcher(
       QueryRun run,
-      TransactionalReader reader,
+      PairReader reader,
       KeySet keys,
       boolean descending,
       boolean ordered,
@@ -72,16 +61,6 @@ final class PageFetcher {
         ranges.addLast(scan);
       }
     }
-  }
-
-  /**
-   * Also returns the entries of a unique index that are in the snapshot but that the transaction
-   * has overwritten. A transaction writes the latest version of an entry, which may belong to
-   * another row than the version in its snapshot. Its queries still see that row.
-   */
-  void includeOverwritten(PessimisticTransaction transaction, Function<KeyValue, Bytes> rowKey) {
-    hiding = transaction;
-    rowKeyOfEntry = rowKey;
   }
 
   /** Returns the next page, which may be empty, or null after the last one. */
@@ -103,54 +82,16 @@ final class PageFetcher {
     int from = descending ? points.size() - pointsRead - count : pointsRead;
     pointsRead += count;
     List<Bytes> keys = points.subList(from, from + count);
-    List<KeyValue> page = get(keys);
-    return hiding == null
-        ? page
-        : withOverwritten(page, keys.stream().map(key -> ScanRange.of(key, key.next())).toList());
+    return inOrder(run.fetch(reader.get(keys)), descending);
   }
 
-  private List<KeyValue> get(List<Bytes> keys) {
-    if (keys.size() == 1) {
-      Bytes key = keys.get(0);
-      Optional<Bytes> value = run.fetch(reader.get(key));
-      return value.isPresent() ? List.of(new KeyValue(key, value.get())) : List.of();
+  /** Puts pairs that are sorted by key into the order of a scan. */
+  static List<KeyValue> inOrder(List<KeyValue> ascending, boolean descending) {
+    if (!descending) {
+      return ascending;
     }
-    return pairs(run.fetch(reader.batchGet(keys)), descending);
-  }
-
-  private List<KeyValue> withOverwritten(List<KeyValue> page, List<ScanRange> covered) {
-    // A row that the transaction has written has its current entry in the page.
-    List<KeyValue> overwritten =
-        pairs(run.fetch(hiding.overwritten(covered)), false).stream()
-            .filter(entry -> !hiding.hasWritten(rowKeyOfEntry.apply(entry)))
-            .toList();
-    if (overwritten.isEmpty()) {
-      return page;
-    }
-    Comparator<KeyValue> ascending = Comparator.comparing(KeyValue::key);
-    return Stream.concat(page.stream(), overwritten.stream())
-        .sorted(descending ? ascending.reversed() : ascending)
-        .toList();
-  }
-
-  /** Returns the part of a range that a page has covered. */
-  private static ScanRange covered(ScanRange range, ScanPage page) {
-    return page.continuation()
-        .map(
-            key ->
-                range.descending()
-                    ? ScanRange.of(key, range.end())
-                    : ScanRange.of(range.start(), key))
-        .orElse(range);
-  }
-
-  /** Lists values that are sorted by key. */
-  static List<KeyValue> pairs(Map<Bytes, Bytes> values, boolean descending) {
-    List<KeyValue> pairs = new ArrayList<>(values.size());
-    values.forEach((key, value) -> pairs.add(new KeyValue(key, value)));
-    if (descending) {
-      Collections.reverse(pairs);
-    }
+    List<KeyValue> pairs = new ArrayList<>(ascending);
+    Collections.reverse(pairs);
     return pairs;
   }
 
@@ -166,7 +107,7 @@ final class PageFetcher {
     run.fetch(CompletableFuture.allOf(scans.toArray(CompletableFuture<?>[]::new)));
     List<KeyValue> pairs = new ArrayList<>();
     List<ScanRange> unfinished = new ArrayList<>();
-    List<ScanRange> covered = new ArrayList<>();
+    int used = 0;
     for (int i = 0; i < count; i++) {
       ScanRange range = started.get(i);
       if (ordered && !unfinished.isEmpty()) {
@@ -176,14 +117,14 @@ final class PageFetcher {
       ScanPage page = run.context().await(scans.get(i));
       pairs.addAll(page.pairs());
       page.continuation().ifPresent(key -> unfinished.add(range.continuedAt(key)));
-      covered.add(covered(range, page));
+      used++;
     }
     for (int i = unfinished.size() - 1; i >= 0; i--) {
       ranges.addFirst(unfinished.get(i));
     }
     // Pages after an unfinished range were discarded, so fewer ranges are started next time.
     boolean blocked = ordered && !unfinished.isEmpty();
-    concurrency = blocked ? covered.size() : Math.min(CONCURRENT_RANGES_MAX, 2 * concurrency);
-    return hiding == null ? pairs : withOverwritten(pairs, covered);
+    concurrency = blocked ? used : Math.min(CONCURRENT_RANGES_MAX, 2 * concurrency);
+    return pairs;
   }
 }

@@ -2,8 +2,8 @@ package io.arrowraft.sql.execute.access;
 
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.internal.keyvalue.ScanRange;
+import io.arrowraft.client.internal.table.PairReader;
 import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
@@ -17,7 +17,6 @@ import io.arrowraft.sql.execute.runtime.LocalOperator;
 import io.arrowraft.sql.execute.runtime.LocalRow;
 import io.arrowraft.sql.execute.runtime.RowOrigin;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.Iterator;
@@ -131,30 +130,16 @@ public final class TableScanOperator extends LocalOperator {
       List<Bytes> keys = choice.keys().points();
       Map<Bytes, Bytes> rows =
           run.fetch(handle().lockRows(run.context().transaction(), keys, wait));
-      return rows(PageFetcher.pairs(rows, ordered && descending), this::untracked, null);
+      return rows(PageFetcher.inOrder(PairReader.pairs(rows), ordered && descending), this::untracked, null);
     }
     PageFetcher pages =
         new PageFetcher(
             run,
-            reader(),
+            new PairReader(reader(), table, path.index()),
             choice.keys(),
             ordered && descending,
             ordered || !path.usesLookup(),
             firstPageRows(choice));
-    if (path.index() != null
-        && path.index().unique()
-        && run.context().hasWritten(table.tableName())
-        && reader() instanceof PessimisticTransaction transaction) {
-      pages.includeOverwritten(
-          transaction,
-          entry ->
-              Bytes.wrap(
-                  IndexEntries.rowKeyOf(
-                      table,
-                      path.index(),
-                      entry.key().unsafeArray(),
-                      entry.value().unsafeArray())));
-    }
     return LocalCursor.concat(
         () -> {
           List<KeyValue> page = pages.next();
