@@ -95,7 +95,7 @@ public sealed interface StoredRelation {
 
   private static TableSchema schemaOrNull(TableName name, StatementContext context) {
     try {
-      return context.await(context.table(name).schemaAt(context.reader()));
+      return context.await(context.table(name).schemaAt(context.reads().snapshot()));
     } catch (ArrowraftException failure) {
       if (failure.code() != ErrorCode.UNKNOWN_TABLE) {
         throw failure;

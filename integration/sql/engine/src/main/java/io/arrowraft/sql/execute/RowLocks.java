@@ -84,7 +84,7 @@ final class RowLocks {
             "Other transactions changed the selected rows during each of %d attempts to lock them. Retry the statement, or use SKIP LOCKED.",
             ROUNDS_MAX);
       }
-      run.reset();
+      run.restart();
     }
   }
 

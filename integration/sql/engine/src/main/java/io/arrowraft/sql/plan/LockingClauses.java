@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.analysis.PlanWithUnresolvedIdentifier;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -129,6 +130,26 @@ final class LockingClauses {
     }
     matches.add(node);
     return lockAll(node, policy);
+  }
+
+  /** Returns a plan that locks nothing, or empty if the plan skips locked rows. */
+  static Optional<LogicalPlan> remove(LogicalPlan plan) {
+    List<LockWaitPolicy> removed = new ArrayList<>();
+    LogicalPlan unlocked =
+        PlanTrees.transform(
+            plan,
+            node -> {
+              if (node instanceof DataSourceV2Relation relation
+                  && relation.table() instanceof SqlTable table
+                  && table.lock().isPresent()) {
+                removed.add(table.lock().get());
+                return Trees.copy(node, Map.of("table", old -> SqlTable.of(table.tableSchema())));
+              }
+              return node;
+            });
+    return removed.stream().anyMatch(LockWaitPolicy::skipLocked)
+        ? Optional.empty()
+        : Optional.of(unlocked);
   }
 
   /** Marks the tables of a plan, except those in subqueries of its expressions. */

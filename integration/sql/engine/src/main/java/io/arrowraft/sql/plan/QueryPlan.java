@@ -3,6 +3,7 @@ package io.arrowraft.sql.plan;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /**
@@ -17,4 +18,9 @@ public record QueryPlan(
     LogicalPlan optimized,
     List<ResultColumn> columns,
     List<TableSchema> tables)
-    implements PlannedStatement {}
+    implements PlannedStatement {
+  /** Returns the optimized plan without its locks, or empty if its result depends on chance. */
+  public Optional<LogicalPlan> withoutLocks() {
+    return optimized.deterministic() ? LockingClauses.remove(optimized) : Optional.empty();
+  }
+}

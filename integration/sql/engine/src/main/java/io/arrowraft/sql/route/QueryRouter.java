@@ -1,5 +1,6 @@
 package io.arrowraft.sql.route;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.LocalExecutor;
@@ -13,10 +14,12 @@ import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /** Runs each query in the server, in the coprocessors or on Spark, by cost. Thread-safe. */
 public final class QueryRouter implements AutoCloseable {
@@ -41,7 +44,7 @@ public final class QueryRouter implements AutoCloseable {
   /** Starts a query. */
   public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
     RouteSelector.Choice choice = selector.choose(plan, parameters, context);
-    meters.onStart(choice.route());
+    onStart(choice.route(), plan, context);
     Supplier<RowStream> start =
         () ->
             switch (choice.route()) {
@@ -56,9 +59,24 @@ public final class QueryRouter implements AutoCloseable {
         start,
         () -> {
           meters.onFallback();
-          meters.onStart(Route.SPARK);
+          onStart(Route.SPARK, plan, context);
           return spark.execute(plan, parameters, context);
         });
+  }
+
+  /** The local executor reports each of its scans itself, with narrower ranges. */
+  private void onStart(Route route, QueryPlan plan, StatementContext context) {
+    meters.onStart(route);
+    if (route != Route.LOCAL) {
+      for (TableName table : selector.sources(plan).current()) {
+        context.reads().beforeScan(table, context.reader(), () -> List.of(KeyRange.ALL), false);
+      }
+    }
+  }
+
+  /** Starts a query in the server, and compiles it for this execution only. */
+  public RowStream executeOnce(LogicalPlan plan, Object[] parameters, StatementContext context) {
+    return local.execute(plan, null, parameters, context);
   }
 
   /** Returns the lines of {@code EXPLAIN}: the route and its reason, then the operators. */

@@ -51,8 +51,12 @@ final class RouteSelector {
     this.mergedRowsMax = settings.get(SqlSettings.MERGED_ROWS_MAX);
   }
 
+  PlanSources sources(QueryPlan plan) {
+    return sources.get(plan, key -> PlanSources.of(key.analyzed()));
+  }
+
   Choice choose(QueryPlan plan, Object[] parameters, StatementContext context) {
-    String localOnly = sources.get(plan, key -> PlanSources.of(key.analyzed())).localOnly(context);
+    String localOnly = sources(plan).localOnly(context);
     if (localOnly != null) {
       local.unsupported(plan, context).ifPresent(why -> reject(why, localOnly));
       return new Choice(Route.LOCAL, () -> localOnly, false, null);

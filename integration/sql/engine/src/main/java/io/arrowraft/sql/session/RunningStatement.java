@@ -40,12 +40,12 @@ public final class RunningStatement implements StatementContext {
   private final long startNanos = System.nanoTime();
   private final long startMicros = DateTimeUtils.instantToMicros(Instant.now());
   private final List<Runnable> cancelActions = new ArrayList<>();
+  private final StatementReads reads = new StatementReads(this);
   private final boolean writing;
   private boolean standalone;
   private boolean detached;
   private QueryTag query;
 
-  private volatile TransactionalReader reader;
   private volatile SqlException cancellation;
   private volatile Thread waiter;
 
@@ -96,6 +96,10 @@ public final class RunningStatement implements StatementContext {
     detached = true;
   }
 
+  boolean isDetached() {
+    return detached;
+  }
+
   boolean isStandalone() {
     return standalone;
   }
@@ -128,15 +132,12 @@ public final class RunningStatement implements StatementContext {
 
   @Override
   public TransactionalReader reader() {
-    if (reader == null) {
-      reader = detached ? await(engine().client().snapshot()) : session.transaction().reader(this);
-    }
-    return reader;
+    return reads.reader();
   }
 
-  /** Returns the reader if the statement has one. Any thread may call it. */
-  TransactionalReader currentReader() {
-    return reader;
+  @Override
+  public StatementReads reads() {
+    return reads;
   }
 
   @Override
@@ -281,9 +282,10 @@ public final class RunningStatement implements StatementContext {
       memory.shrink(Long.MAX_VALUE);
       session.transaction().reserveRetained();
       transaction.release(before);
+      reads.keep();
     } else if (!detached
         && !session.transaction().isOpen()
-        && (reader != null || transaction != null)) {
+        && (reads.currentSnapshot() != null || transaction != null)) {
       session.transaction().commit();
     }
     forgetAttempt();
@@ -331,7 +333,7 @@ public final class RunningStatement implements StatementContext {
   }
 
   private void forgetAttempt() {
-    reader = null;
+    reads.reset();
     transaction = null;
     before = null;
     memory.shrink(Long.MAX_VALUE);

@@ -142,7 +142,7 @@ public final class SessionRegistry implements AutoCloseable {
         TransactionalReader transaction = session.transaction().started();
         readers.add(transaction);
         if (statement != null) {
-          readers.add(statement.currentReader());
+          readers.add(statement.reads().currentSnapshot());
           statement.enforceTimeout();
         } else if (transaction != null && session.timeInState().compareTo(idleMax) > 0) {
           session.kill();

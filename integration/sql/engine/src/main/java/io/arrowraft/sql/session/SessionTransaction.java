@@ -30,6 +30,7 @@ public final class SessionTransaction {
   private final SessionVariables variables;
   private final StatementMemoryPool.Reservation memory;
   private final Set<TableName> written = new HashSet<>();
+  private final TableReads sourceReads = new TableReads();
   private final List<NamedSavepoint> savepoints = new ArrayList<>();
 
   /**
@@ -116,7 +117,7 @@ public final class SessionTransaction {
     return readOnly != null ? readOnly : variables.isOn(SystemVariable.TRANSACTION_READ_ONLY);
   }
 
-  /** Returns the reader for the plain reads of a statement. */
+  /** Returns the snapshot that the isolation level gives a statement. */
   TransactionalReader reader(RunningStatement statement) {
     beginImplicitly(statement);
     boolean snapshotPerStatement = !open || isReadCommitted();
@@ -164,6 +165,10 @@ public final class SessionTransaction {
     return written;
   }
 
+  TableReads sourceReads() {
+    return sourceReads;
+  }
+
   /** Commits. Whether this succeeds or fails, no transaction is open afterwards. */
   public void commit() {
     PessimisticTransaction transaction = started;
@@ -208,6 +213,7 @@ public final class SessionTransaction {
     readCommitted = null;
     readOnly = null;
     written.clear();
+    sourceReads.clear();
     memory.resize(0);
     savepoints.clear();
     if (transaction != null) {

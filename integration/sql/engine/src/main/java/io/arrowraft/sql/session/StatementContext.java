@@ -26,10 +26,12 @@ public interface StatementContext {
   long startMicros();
 
   /**
-   * Returns the reader for plain reads, which follows the isolation level and sees the
-   * transaction's writes. Its timestamp is protected from garbage collection.
+   * Returns the reader for rows, at the timestamp that {@link StatementReads} chooses. It sees the
+   * transaction's writes, and its timestamp is protected from garbage collection.
    */
   TransactionalReader reader();
+
+  StatementReads reads();
 
   /** Returns the pessimistic transaction. Requires {@link SqlText#needsTransaction}. */
   WritableTransaction transaction();

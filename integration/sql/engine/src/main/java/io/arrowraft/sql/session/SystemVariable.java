@@ -184,7 +184,7 @@ public enum SystemVariable {
   private static Object isolation(String text) {
     if ("SERIALIZABLE".equalsIgnoreCase(text)) {
       throw new IllegalArgumentException(
-          "Use REPEATABLE-READ, which is snapshot isolation, and lock the rows that a decision"
+          "Use REPEATABLE-READ, and lock the rows that a decision"
               + " depends on with SELECT ... FOR UPDATE.");
     }
     // The standard allows a stronger level than the requested one.

@@ -12,10 +12,12 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.InternalRow;
 
 /**
@@ -44,12 +46,21 @@ final class ChangeExecution {
   }
 
   UpdateResult run(QueryRouter queries, Object[] parameters) {
+    context.reads().record(false);
     try (RowStream rows = queries.execute(plan.source(), parameters, context)) {
       for (InternalRow row = rows.next(); row != null; row = rows.next()) {
         for (TargetRows target : targets) {
           collect(target, row);
         }
       }
+    }
+    for (TargetRows target : targets) {
+      target
+          .writer()
+          .conflicts()
+          .requireSameSelection(
+              target.rows().keySet(),
+              reader -> context.reads().at(reader, () -> selection(target, queries, parameters)));
     }
     // Children come first, so that a statement can delete rows together with their parents.
     targets.sort((a, b) -> Integer.compare(parentsAmongTargets(b), parentsAmongTargets(a)));
@@ -75,21 +86,46 @@ final class ChangeExecution {
     return ForeignKeyReferences.children(parent.table()).contains(child.table().tableName());
   }
 
-  /** A row that a join returns several times is changed once, with its first values. */
-  private void collect(TargetRows into, InternalRow row) {
-    Target target = into.target();
+  /** Runs the source without locks, and returns the keys of a target's rows. */
+  private Optional<Set<Bytes>> selection(
+      TargetRows target, QueryRouter queries, Object[] parameters) {
+    return plan.source()
+        .withoutLocks()
+        .map(
+            query -> {
+              Set<Bytes> keys = new HashSet<>();
+              try (RowStream rows = queries.executeOnce(query, parameters, context)) {
+                for (InternalRow row = rows.next(); row != null; row = rows.next()) {
+                  Bytes key = keyOf(target, row);
+                  if (key != null && keys.add(key)) {
+                    context.reserve(KEY_ENTRY_BYTES + key.length());
+                  }
+                }
+              }
+              return keys;
+            });
+  }
+
+  /** Returns the key of a target's row, or null if an outer join found none. */
+  private Bytes keyOf(TargetRows of, InternalRow row) {
+    Target target = of.target();
     if (row.isNullAt(target.firstKeyOrdinal())) {
-      return;
+      return null;
     }
     List<Column> columns = target.table().primaryKeyColumns();
     Object[] id = new Object[Math.max(1, columns.size())];
     Arrays.setAll(
         id, i -> QueryValues.get(plan.source(), row, target.firstKeyOrdinal() + i, "key"));
-    Bytes key =
-        columns.isEmpty()
-            ? context.table(target.table().tableName()).rowKey(id)
-            : into.writer().batch().uniqueKey(Optional.empty(), Arrays.asList(id));
-    if (!into.rows().containsKey(key)) {
+    return columns.isEmpty()
+        ? context.table(target.table().tableName()).rowKey(id)
+        : of.writer().batch().uniqueKey(Optional.empty(), Arrays.asList(id));
+  }
+
+  /** A row that a join returns several times is changed once, with its first values. */
+  private void collect(TargetRows into, InternalRow row) {
+    Target target = into.target();
+    Bytes key = keyOf(into, row);
+    if (key != null && !into.rows().containsKey(key)) {
       Object[] values = QueryValues.of(target.table(), target.inputs(), plan.source(), row);
       context.reserve(KEY_ENTRY_BYTES + key.length() + BufferedValues.sizeOf(values));
       into.rows().put(key, values);

@@ -160,7 +160,7 @@ final class ForeignKeyEnforcer {
       ForeignKeyLink link, TableWriter children, Map<List<Object>, Change> removed) {
     StatementContext context = writers.context();
     TableHandle table = context.table(link.child().tableName());
-    TransactionalReader latest = context.await(context.transaction().latest());
+    TransactionalReader latest = context.reads().advance();
     Deque<RowQuery> queries =
         new ArrayDeque<>(removed.keySet().stream().map(link::childrenQuery).distinct().toList());
     while (!queries.isEmpty()) {

@@ -1,6 +1,8 @@
 package io.arrowraft.sql.write;
 
 import io.arrowraft.client.internal.table.KeyedRow;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.types.CatalystValues;
 import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.sql.plan.BoundStatement;
@@ -13,13 +15,16 @@ import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.session.TableReads;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.InternalRow;
 
 /** One execution of an {@code INSERT} or {@code REPLACE}. */
@@ -49,11 +54,29 @@ final class InsertExecution {
     this.inserter = new RowInserter(context, writer, plan.onDuplicate(), this::update);
   }
 
-  UpdateResult run(BoundStatement statement) {
+  /**
+   * Returns empty if the statement must run again, because it would resolve a duplicate with a row
+   * that is newer than what it has read. It has then written nothing, and keeps its locks.
+   */
+  Optional<UpdateResult> run(BoundStatement statement) {
+    TableReads reads = context.reads().record(true);
     read(statement);
     statement.moreRows().forEach(this::read);
-    inserter.flush();
-    return inserter.result();
+    // The subqueries of an upsert and the next attempt see what the holders of the locks commit.
+    context.reads().expire();
+    Optional<TransactionalReader> source =
+        ((Insert) statement.plan()).streaming() ? Optional.empty() : reads.first();
+    if (inserter.flushIf(keys -> source.isEmpty() || isCurrent(source.get(), keys))) {
+      return Optional.of(inserter.result());
+    }
+    context.release(bufferedBytes);
+    return Optional.empty();
+  }
+
+  private boolean isCurrent(TransactionalReader source, List<Bytes> uniqueKeys) {
+    Set<Bytes> keys = new HashSet<>(uniqueKeys);
+    uniqueKeys.forEach(key -> writer.batch().find(key).ifPresent(row -> keys.add(row.key())));
+    return !writer.conflicts().differ(source, keys);
   }
 
   private void read(BoundStatement statement) {

@@ -15,6 +15,7 @@ import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Inserts the rows of one statement in order, and resolves duplicates as the statement specifies.
@@ -116,6 +117,14 @@ final class RowInserter {
 
   /** Writes the buffered rows. Their generated keys are consecutive. */
   void flush() {
+    flushIf(lockedKeys -> true);
+  }
+
+  /**
+   * Like {@link #flush}, but writes nothing and returns false if {@code proceed} rejects the locked
+   * unique keys of the rows. It is not called if duplicates are errors.
+   */
+  boolean flushIf(Predicate<List<Bytes>> proceed) {
     for (int attempt = 1; !drafts.isEmpty(); attempt++) {
       long[] numbers = context.await(batch.numbers(drafts));
       List<KeyedRow> rows = new ArrayList<>(numbers.length);
@@ -126,7 +135,18 @@ final class RowInserter {
           throw WriteErrors.atRow(rowsFlushed + i + 1, invalid);
         }
       }
-      int collided = onDuplicate == OnDuplicate.FAIL ? insertAll(rows) : resolveAll(rows);
+      int collided;
+      if (onDuplicate == OnDuplicate.FAIL) {
+        collided = insertAll(rows);
+      } else {
+        List<List<Bytes>> keys = rows.stream().map(batch::uniqueKeys).toList();
+        List<Bytes> all = keys.stream().flatMap(List::stream).toList();
+        writer.lock(all);
+        if (!proceed.test(all)) {
+          return false;
+        }
+        collided = resolveAll(rows, keys);
+      }
       if (collided < 0) {
         rowsFlushed += drafts.size();
         drafts.clear();
@@ -138,6 +158,7 @@ final class RowInserter {
             attempt, table.tableName());
       }
     }
+    return true;
   }
 
   UpdateResult result() {
@@ -178,10 +199,8 @@ final class RowInserter {
     return -1;
   }
 
-  /** Like {@link #insertAll}, but locks all unique keys first and handles the duplicates. */
-  private int resolveAll(List<KeyedRow> rows) {
-    List<List<Bytes>> keys = rows.stream().map(batch::uniqueKeys).toList();
-    writer.lock(keys.stream().flatMap(List::stream).toList());
+  /** Like {@link #insertAll}, for rows whose unique keys are locked, but handles duplicates. */
+  private int resolveAll(List<KeyedRow> rows, List<List<Bytes>> keys) {
     for (int i = 0; i < rows.size(); i++) {
       for (Bytes key : keys.get(i)) {
         if (isGenerated(i, key) && writer.find(key).isPresent()) {

@@ -13,6 +13,7 @@ import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -50,6 +51,10 @@ final class TableWriter {
   /** Returns the batch, for computing rows and keys. Only this class may change rows through it. */
   TableWriteBatch batch() {
     return batch;
+  }
+
+  SourceConflicts conflicts() {
+    return new SourceConflicts(context, schema().tableName());
   }
 
   /** Locks unique keys and their rows together, so that {@link #find} needs no round trip. */
@@ -104,6 +109,9 @@ final class TableWriter {
     List<Change> changes = pending;
     pending = new ArrayList<>();
     if (!changes.isEmpty()) {
+      conflicts()
+          .requireSameRows(
+              changes.stream().map(Change::before).filter(Objects::nonNull).map(KeyedRow::key));
       context.markWritten(schema().tableName());
       context.reserve(batch.pendingBytes());
     }

@@ -14,10 +14,14 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Runs DML in the transaction of a statement. Thread-safe. */
 public final class WriteExecutor {
+  /** Same as the limit of a locking read. */
+  private static final int ATTEMPTS_MAX = 256;
+
   private final QueryRouter queries;
 
   public WriteExecutor(QueryRouter queries) {
@@ -28,7 +32,7 @@ public final class WriteExecutor {
   public UpdateResult execute(BoundStatement statement, StatementContext context) {
     try {
       return statement.plan() instanceof WritePlan.Insert insert
-          ? new InsertExecution(queries, context, insert).run(statement)
+          ? insert(statement, insert, context)
           : new ChangeExecution(context, (WritePlan.Change) statement.plan())
               .run(queries, statement.parameters());
     } catch (RuntimeException failure) {
@@ -43,6 +47,19 @@ public final class WriteExecutor {
       }
       throw error;
     }
+  }
+
+  private UpdateResult insert(
+      BoundStatement statement, WritePlan.Insert plan, StatementContext context) {
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      Optional<UpdateResult> result = new InsertExecution(queries, context, plan).run(statement);
+      if (result.isPresent()) {
+        return result.get();
+      }
+    }
+    throw SqlError.LOCK_WAIT_TIMEOUT.exception(
+        "Other transactions changed the rows of table %s during each of %d attempts to lock them. Retry the statement.",
+        plan.table().tableName(), ATTEMPTS_MAX);
   }
 
   private static Stream<TableName> updatedTables(BoundStatement statement) {

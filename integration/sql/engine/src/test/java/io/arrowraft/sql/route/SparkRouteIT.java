@@ -83,6 +83,20 @@ class SparkRouteIT {
   }
 
   @Test
+  void insertReadsTheLatestRowsOnSparkAndProtectsThem() {
+    try (TestSession other = session.another()) {
+      session.run("CREATE TABLE source (id INT PRIMARY KEY)", "CREATE TABLE copied (id INT)");
+      session.run("BEGIN");
+      session.rows("SELECT * FROM source");
+      other.run("INSERT INTO source VALUES (1)");
+      session.run("SET arrowraft_route = 'spark'");
+      assertThat(session.run("INSERT INTO copied SELECT * FROM source").affectedRows()).isOne();
+      other.run("INSERT INTO source VALUES (2)");
+      session.fails(SqlError.DEADLOCK, "DELETE FROM source");
+    }
+  }
+
+  @Test
   void largeJoinRunsOnSparkWithTheMeaningsOfTheDialect() {
     String sql =
         "SELECT count(*), max(length(concat('é', a.kind))) FROM events a JOIN events b ON a.note = b.note";

@@ -107,6 +107,38 @@ final class ConcurrentWritesIT extends WriteFixture {
     assertRows("SELECT sum(n), count(*) - count(DISTINCT u) FROM t", increments + "|0");
   }
 
+  @Test
+  void insertsThatReadTheirTargetLoseNoIncrement() throws Exception {
+    sql.run("CREATE TABLE t (id INT PRIMARY KEY, n INT)", "INSERT INTO t VALUES (1, 0)");
+    List<String> increments =
+        List.of(
+            "REPLACE INTO t SELECT id, n + 1 FROM t",
+            "INSERT INTO t SELECT id, n + 1 FROM t ON DUPLICATE KEY UPDATE n = VALUES(n)",
+            "INSERT INTO t VALUES (1, 0) ON DUPLICATE KEY UPDATE n = (SELECT max(n) + 1 FROM t)");
+    concurrently(ROUNDS / 3, (session, random) -> session.run(increments.get(random.nextInt(3))));
+    assertRows("SELECT n FROM t", Integer.toString(SESSIONS * (ROUNDS / 3)));
+  }
+
+  @Test
+  void archivingNeitherLosesNorRepeatsAnAmount() throws Exception {
+    sql.run("CREATE TABLE k (id INT PRIMARY KEY, v INT)", "CREATE TABLE archive (v INT)");
+    concurrently(
+        ROUNDS / 3,
+        (session, random) -> {
+          session.run(
+              "INSERT INTO k VALUES (%d, 1) ON DUPLICATE KEY UPDATE v = v + 1"
+                  .formatted(random.nextInt(3)));
+          try {
+            session.run("BEGIN", "INSERT INTO archive SELECT v FROM k", "DELETE FROM k", "COMMIT");
+          } catch (SqlException failure) {
+            assertThat(failure.error()).isEqualTo(SqlError.DEADLOCK);
+          }
+        });
+    assertRows(
+        "SELECT sum(v) FROM (SELECT v FROM k UNION ALL SELECT v FROM archive) AS amounts",
+        Integer.toString(SESSIONS * (ROUNDS / 3)));
+  }
+
   private void concurrently(int rounds, BiConsumer<TestSession, Random> round) throws Exception {
     List<Callable<Void>> workers = new ArrayList<>();
     for (int i = 0; i < SESSIONS; i++) {

@@ -25,6 +25,10 @@ record KeySet(List<Bytes> points, List<KeyRange> ranges) {
     return new KeySet(List.of(), all.size() == 1 ? all : new ValueRanges(all).ranges());
   }
 
+  List<KeyRange> asRanges() {
+    return ranges.isEmpty() ? points.stream().map(KeyRange::point).toList() : ranges;
+  }
+
   /** Returns about how many integer primary keys fit into the ranges; infinite if one is open. */
   double integerSpan() {
     double span = 0;

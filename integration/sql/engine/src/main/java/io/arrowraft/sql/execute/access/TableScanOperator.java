@@ -132,6 +132,15 @@ public final class TableScanOperator extends LocalOperator {
           run.fetch(handle().lockRows(run.context().transaction(), keys, wait));
       return rows(PageFetcher.inOrder(PairReader.pairs(rows), ordered && descending), this::untracked, null);
     }
+    if (timestamp.isEmpty()) {
+      run.context()
+          .reads()
+          .beforeScan(
+              table.tableName(),
+              reader(),
+              () -> path.index() == null ? choice.keys().asRanges() : List.of(KeyRange.ALL),
+              wait != null);
+    }
     PageFetcher pages =
         new PageFetcher(
             run,

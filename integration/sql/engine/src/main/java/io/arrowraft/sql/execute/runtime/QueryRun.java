@@ -35,7 +35,7 @@ public final class QueryRun {
   /**
    * Begins an execution.
    *
-   * @param latest whether to read the latest committed rows instead of the statement's snapshot
+   * @param latest whether each round of a locking read obtains a new for-update timestamp
    */
   public void begin(Object[] values, StatementContext statement, boolean latest) {
     parameters = values;
@@ -47,11 +47,17 @@ public final class QueryRun {
   }
 
   /** Discards all intermediate results and the read timestamp, so that the tree can run again. */
-  public void reset() {
+  private void reset() {
     reader = null;
     for (int i = 0; i < resets.size(); i++) {
       resets.get(i).run();
     }
+  }
+
+  /** Like {@link #reset}, after a round whose result is not used. */
+  public void restart() {
+    context.reads().discard(reader);
+    reset();
   }
 
   /** Ends an execution, and drops all references to its data. */
@@ -85,7 +91,7 @@ public final class QueryRun {
 
   public TransactionalReader reader() {
     if (reader == null) {
-      reader = readsLatest ? context.await(context.transaction().latest()) : context.reader();
+      reader = readsLatest ? context.reads().advance() : context.reader();
     }
     return reader;
   }

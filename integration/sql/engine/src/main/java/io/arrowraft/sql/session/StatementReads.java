@@ -1,0 +1,135 @@
+package io.arrowraft.sql.session;
+
+import io.arrowraft.client.internal.txn.StatementReader;
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.TableName;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Chooses the timestamp of every read of one attempt of a statement, on every route. A statement
+ * that writes or locks reads at its <em>for-update timestamp</em>, which follows all commits so far.
+ * Any other statement reads the snapshot of its isolation level.
+ */
+public final class StatementReads {
+  private final RunningStatement statement;
+
+  /** Other threads read it to protect its timestamp. */
+  private volatile TransactionalReader snapshot;
+
+  private TransactionalReader forUpdate;
+
+  /** Null unless the reads are being recorded. */
+  private TableReads recorded;
+
+  private boolean recordsLocked;
+
+  StatementReads(RunningStatement statement) {
+    this.statement = statement;
+  }
+
+  /** See {@link StatementContext#reader}. */
+  TransactionalReader reader() {
+    return statement.isWriting() ? forUpdate() : snapshot();
+  }
+
+  /** Returns the snapshot of the isolation level, which also determines the schemas of tables. */
+  public TransactionalReader snapshot() {
+    if (snapshot == null) {
+      snapshot =
+          statement.isDetached()
+              ? statement.await(statement.engine().client().snapshot())
+              : statement.session().transaction().reader(statement);
+    }
+    return snapshot;
+  }
+
+  /** Returns the snapshot, or null if the statement has none. Any thread may call it. */
+  TransactionalReader currentSnapshot() {
+    return snapshot;
+  }
+
+  /** Returns the reader at the for-update timestamp, which is obtained on first use. */
+  private TransactionalReader forUpdate() {
+    return forUpdate == null ? advance() : forUpdate;
+  }
+
+  /** Obtains a new for-update timestamp, and returns its reader. */
+  public TransactionalReader advance() {
+    forUpdate = statement.await(statement.transaction().latest());
+    return forUpdate;
+  }
+
+  /** Makes the next read obtain a new for-update timestamp. */
+  public void expire() {
+    forUpdate = null;
+  }
+
+  /**
+   * Must precede each scan of a table's rows. Fails if the table no longer has the transaction's
+   * schema at the reader's timestamp, because its rows may then be stored under another table id.
+   *
+   * @param rows supplies ranges that include the keys of all rows that the scan can return
+   * @param locked whether the query locks the rows that it returns from the scan
+   */
+  public void beforeScan(
+      TableName table, TransactionalReader reader, Supplier<List<KeyRange>> rows, boolean locked) {
+    if (reader instanceof StatementReader) {
+      statement.await(statement.table(table).schemaAt(reader));
+    }
+    if (recorded != null && (recordsLocked || !locked)) {
+      rows.get().forEach(range -> recorded.add(table, reader, range));
+    }
+  }
+
+  /**
+   * Starts to record the scans, and returns the record. If the statement succeeds, they are added
+   * to {@link #ofEarlierStatements}.
+   */
+  public TableReads record(boolean includeLocked) {
+    recorded = new TableReads();
+    recordsLocked = includeLocked;
+    return recorded;
+  }
+
+  /** Removes the recorded scans of a reader, because their result was not used. */
+  public void discard(TransactionalReader reader) {
+    if (recorded != null) {
+      recorded.remove(reader);
+    }
+  }
+
+  /** Runs queries of a writing statement at another timestamp, without recording their scans. */
+  public <T> T at(TransactionalReader reader, Supplier<T> queries) {
+    TransactionalReader current = forUpdate;
+    TableReads record = recorded;
+    forUpdate = reader;
+    recorded = null;
+    try {
+      return queries.get();
+    } finally {
+      forUpdate = current;
+      recorded = record;
+    }
+  }
+
+  /** Returns the recorded scans of the open transaction. There are none at READ COMMITTED. */
+  public TableReads ofEarlierStatements() {
+    return statement.session().transaction().sourceReads();
+  }
+
+  /** Called when the statement has succeeded in an open transaction. */
+  void keep() {
+    if (recorded != null && !statement.session().transaction().isReadCommitted()) {
+      ofEarlierStatements().addAll(recorded);
+    }
+  }
+
+  /** Prepares for another attempt. */
+  void reset() {
+    snapshot = null;
+    forUpdate = null;
+    recorded = null;
+  }
+}

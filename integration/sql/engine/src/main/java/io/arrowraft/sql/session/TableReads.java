@@ -1,0 +1,74 @@
+package io.arrowraft.sql.session;
+
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.TableName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The ranges of rows from which writing statements computed their values, each with the reader that
+ * read it. InnoDB would hold shared next-key locks on them.
+ */
+public final class TableReads {
+  public static final Comparator<TransactionalReader> BY_TIMESTAMP =
+      Comparator.comparing(TransactionalReader::timestamp);
+
+  /** More ranges of one table are replaced by the whole table, at the earliest timestamp. */
+  private static final int RANGES_MAX = 1024;
+
+  private record Read(TransactionalReader reader, KeyRange rows) {}
+
+  private final Map<TableName, List<Read>> byTable = new HashMap<>();
+
+  void add(TableName table, TransactionalReader reader, KeyRange rows) {
+    List<Read> reads = byTable.computeIfAbsent(table, absent -> new ArrayList<>());
+    reads.add(new Read(reader, rows));
+    if (reads.size() > RANGES_MAX) {
+      Read whole = new Read(readers(reads).min(BY_TIMESTAMP).orElseThrow(), KeyRange.ALL);
+      reads.clear();
+      reads.add(whole);
+    }
+  }
+
+  void addAll(TableReads other) {
+    other.byTable.forEach(
+        (table, reads) -> reads.forEach(read -> add(table, read.reader(), read.rows())));
+  }
+
+  void remove(TransactionalReader reader) {
+    byTable.values().forEach(reads -> reads.removeIf(read -> read.reader().equals(reader)));
+  }
+
+  void clear() {
+    byTable.clear();
+  }
+
+  /** Returns the reader of the first read of any table. */
+  public Optional<TransactionalReader> first() {
+    return byTable.values().stream().flatMap(TableReads::readers).min(BY_TIMESTAMP);
+  }
+
+  /** Returns the reader of the first read whose range includes a row key. */
+  public Optional<TransactionalReader> firstOf(TableName table, Bytes rowKey) {
+    return byTable.getOrDefault(table, List.of()).stream()
+        .filter(read -> read.rows().contains(rowKey))
+        .map(Read::reader)
+        .min(BY_TIMESTAMP);
+  }
+
+  /** Returns the reader of the last read of a table. */
+  public Optional<TransactionalReader> lastOf(TableName table) {
+    return readers(byTable.getOrDefault(table, List.of())).max(BY_TIMESTAMP);
+  }
+
+  private static Stream<TransactionalReader> readers(List<Read> reads) {
+    return reads.stream().map(Read::reader);
+  }
+}

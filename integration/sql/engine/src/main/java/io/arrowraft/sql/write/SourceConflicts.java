@@ -1,0 +1,97 @@
+package io.arrowraft.sql.write;
+
+import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.session.TableReads;
+import io.arrowraft.table.TableName;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Detects that another transaction has changed the source of a writing statement before this
+ * transaction changes that source too, as between {@code INSERT INTO archive SELECT * FROM t} and
+ * {@code DELETE FROM t}. InnoDB blocks the other transaction with shared next-key locks. There are
+ * no such locks here, so the later statement fails instead.
+ */
+record SourceConflicts(StatementContext context, TableName table) {
+  /** Returns whether locked keys have other values than those that a reader sees. */
+  boolean differ(TransactionalReader earlier, Collection<Bytes> lockedKeys) {
+    return !context
+        .await(earlier.batchGet(lockedKeys))
+        .equals(context.await(context.transaction().batchGetForUpdate(lockedKeys)));
+  }
+
+  /** Fails if a locked row was inserted or updated after an earlier statement read its range. */
+  void requireSameRows(Stream<Bytes> rowKeys) {
+    TableReads reads = context.reads().ofEarlierStatements();
+    if (reads.lastOf(table).isEmpty()) {
+      return;
+    }
+    Map<TransactionalReader, List<Bytes>> byReader = new TreeMap<>(TableReads.BY_TIMESTAMP);
+    rowKeys.forEach(
+        key ->
+            reads
+                .firstOf(table, key)
+                .ifPresent(
+                    reader -> byReader.computeIfAbsent(reader, none -> new ArrayList<>()).add(key)));
+    byReader.forEach(
+        (reader, keys) -> {
+          if (differ(reader, keys)) {
+            throw conflict();
+          }
+        });
+  }
+
+  /**
+   * Fails if an {@code UPDATE} or {@code DELETE} would have selected other rows when an earlier
+   * statement read them. This finds the rows that were deleted or no longer match, and those that
+   * match because another table has changed.
+   *
+   * @param selection returns the keys of the rows that the statement selects with a reader, or
+   *     empty if that cannot be repeated
+   */
+  void requireSameSelection(
+      Set<Bytes> selected, Function<TransactionalReader, Optional<Set<Bytes>>> selection) {
+    TableReads reads = context.reads().ofEarlierStatements();
+    Optional<TransactionalReader> last = reads.lastOf(table);
+    if (last.isEmpty()) {
+      return;
+    }
+    TransactionalReader earlier =
+        selected.stream()
+            .flatMap(key -> reads.firstOf(table, key).stream())
+            .min(TableReads.BY_TIMESTAMP)
+            .orElse(last.get());
+    Set<Bytes> before = selection.apply(earlier).orElse(selected);
+    if (before.equals(selected)) {
+      return;
+    }
+    // A plan without locks may choose other rows for a LIMIT, so it is compared with itself.
+    Set<Bytes> now = selection.apply(context.reader()).orElseThrow();
+    Set<Bytes> different = new HashSet<>(before);
+    different.addAll(now);
+    different.removeIf(key -> before.contains(key) && now.contains(key));
+    if (different.stream()
+        .flatMap(key -> reads.firstOf(table, key).stream())
+        .anyMatch(reader -> TableReads.BY_TIMESTAMP.compare(reader, earlier) <= 0)) {
+      throw conflict();
+    }
+  }
+
+  private SqlException conflict() {
+    return SqlError.DEADLOCK.exception(
+        "Another transaction changed the rows that this statement selects in table %s, after an earlier writing statement had read them. Retry the whole transaction.",
+        table);
+  }
+}
