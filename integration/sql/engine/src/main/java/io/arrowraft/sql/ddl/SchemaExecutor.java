@@ -265,20 +265,17 @@ final class SchemaExecutor {
     try {
       await(change(tables().changes().submit(table, change)));
     } catch (InvalidRequestException rejected) {
+      if (rejected.code() != ErrorCode.SCHEMA_CHANGE_FAILED) {
+        throw rejected;
+      }
+      context.redaction().onRowsOf(table);
       SqlError error =
           change instanceof SchemaChange.AddIndex add && add.unique()
               ? SqlError.DUPLICATE_KEY
               : change instanceof SchemaChange.AddConstraint
                   ? SqlError.CHECK_VIOLATED
                   : change instanceof SchemaChange.SetNotNull ? SqlError.NULL_NOT_ALLOWED : null;
-      if (error == null || rejected.code() != ErrorCode.SCHEMA_CHANGE_FAILED) {
-        throw rejected;
-      }
-      throw context.session().user().has(Privilege.SELECT, table.namespace(), table.name())
-          ? new SqlException(error, rejected.getMessage(), rejected)
-          : error.exception(
-              "A row of table %s violates the new constraint. Showing it requires the SELECT privilege.",
-              table);
+      throw error == null ? rejected : new SqlException(error, rejected.getMessage(), rejected);
     }
   }
 

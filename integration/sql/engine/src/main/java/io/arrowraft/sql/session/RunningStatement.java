@@ -41,6 +41,7 @@ public final class RunningStatement implements StatementContext {
   private final long startMicros = DateTimeUtils.instantToMicros(Instant.now());
   private final List<Runnable> cancelActions = new ArrayList<>();
   private final StatementReads reads = new StatementReads(this);
+  private final ErrorRedaction redaction;
   private final boolean writing;
   private boolean standalone;
   private boolean detached;
@@ -67,6 +68,7 @@ public final class RunningStatement implements StatementContext {
     this.registry = registry;
     this.session = session;
     this.description = description;
+    this.redaction = new ErrorRedaction(session.user());
     this.writing = writing;
     this.timeout = timeout.isZero() ? TIMEOUT_MAX : timeout;
     this.memory = registry.memory().new Reservation("The statement");
@@ -138,6 +140,11 @@ public final class RunningStatement implements StatementContext {
   @Override
   public StatementReads reads() {
     return reads;
+  }
+
+  @Override
+  public ErrorRedaction redaction() {
+    return redaction;
   }
 
   @Override
@@ -298,7 +305,9 @@ public final class RunningStatement implements StatementContext {
    */
   public SqlException undo(Throwable failure) {
     SqlException error =
-        cancellation != null && !isOfCommit(failure) ? cancellation : SqlErrors.translate(failure);
+        cancellation != null && !isOfCommit(failure) 
+            ? cancellation
+            : redaction.apply(SqlErrors.translate(failure));
     SessionTransaction current = session.transaction();
     boolean wasOpen = current.isOpen();
     if (wasOpen ? error.error() == SqlError.DEADLOCK : current.hasStarted()) {

@@ -33,6 +33,9 @@ public interface StatementContext {
 
   StatementReads reads();
 
+  /** Returns the filter through which the session passes the statement's error. */
+  ErrorRedaction redaction();
+
   /** Returns the pessimistic transaction. Requires {@link SqlText#needsTransaction}. */
   WritableTransaction transaction();
 

@@ -41,6 +41,7 @@ final class ChangeExecution {
     this.plan = plan;
     StatementWriters writers = new StatementWriters(context);
     for (Target target : plan.targets()) {
+      context.redaction().onRowsOf(target.table().tableName());
       targets.add(new TargetRows(target, writers.of(target.table()), new LinkedHashMap<>()));
     }
   }
@@ -172,7 +173,7 @@ final class ChangeExecution {
     gained.removeAll(writer.batch().uniqueKeys(before));
     for (Bytes key : gained) {
       if (writer.find(key).isPresent()) {
-        context.session().warn(SqlError.DUPLICATE_KEY, writer.duplicateEntry(after, key));
+        writer.warnOfDuplicate(after, key);
         return true;
       }
     }

@@ -120,7 +120,7 @@ final class ForeignKeyEnforcer {
     added.forEach(
         (reference, change) -> {
           // The conversion back must be exact, or deleting the parent would not find this child.
-          Optional<KeyedRow> parent = keys.get(reference).flatMap(parents::find);
+          Optional<KeyedRow> parent = keys.get(reference).flatMap(parents.batch()::find);
           if (parent.flatMap(link::referenceTo).filter(reference::equals).isEmpty()) {
             throw noParent(key, child, reference, change);
           }
@@ -227,12 +227,17 @@ final class ForeignKeyEnforcer {
     ReferentialActions actions = key.actions().orElseThrow();
     ReferentialAction action = newParent == null ? actions.onDelete() : actions.onUpdate();
     if (action == ReferentialAction.RESTRICT || action == ReferentialAction.NO_ACTION) {
-      throw SqlError.ROW_IS_REFERENCED.exception(
-          "Cannot delete or update a parent row: a foreign key constraint fails (CONSTRAINT `%s`). Table %s has a row that refers to %s in table %s. Delete or change that row first.",
-          key.name(),
-          link.child().tableName(),
-          ForeignKeyLink.describe(key, reference),
-          key.parent());
+      String summary =
+          "Cannot delete or update a parent row: a foreign key constraint fails (CONSTRAINT `%s`)"
+              .formatted(key.name());
+      String message =
+          "%s. Table %s has a row that refers to %s in table %s. Delete or change that row first."
+              .formatted(
+                  summary,
+                  link.child().tableName(),
+                  ForeignKeyLink.describe(key, reference),
+                  key.parent());
+      throw new SqlException(SqlError.ROW_IS_REFERENCED, message, summary, null);
     }
     if (depth > CASCADE_DEPTH_MAX) {
       throw SqlError.CASCADE_TOO_DEEP.exception(
@@ -253,14 +258,17 @@ final class ForeignKeyEnforcer {
 
   private static SqlException noParent(
       ForeignKey key, TableSchema child, List<Object> reference, Change change) {
+    String summary =
+        "Cannot add or update a child row: a foreign key constraint fails (CONSTRAINT `%s`)"
+            .formatted(key.name());
     String message =
-        "Cannot add or update a child row: a foreign key constraint fails (CONSTRAINT `%s`). Table %s has no row with %s for table %s to refer to. Insert that row first."
+        "%s. Table %s has no row with %s for table %s to refer to. Insert that row first."
             .formatted(
-                key.name(),
+                summary,
                 key.parent(),
                 ForeignKeyLink.describe(key, reference),
                 child.tableName());
     return new SqlException(
-        SqlError.NO_REFERENCED_ROW, WriteErrors.atRow(change.number(), message), null);
+        SqlError.NO_REFERENCED_ROW, WriteErrors.atRow(change.number(), message), summary, null);
   }
 }

@@ -167,7 +167,10 @@ public final class Ingestion implements SqlCommand {
             && ForeignKeyReferences.areChecked(context);
     if (checksKeys || input.fitsIn(SMALL_INPUT_BYTES)) {
       insert(context, writer, input);
-    } else if (cluster.acceptsImport(target)) {
+      return input.count();
+    }
+    context.redaction().onRowsOf(target.tableName());
+    if (cluster.acceptsImport(target)) {
       try (StagedRows staged = cluster.catalog().stageLike(target)) {
         stage(context, staged, input);
         staged.append(cluster);

@@ -226,7 +226,7 @@ final class RowInserter {
         continue;
       }
       if (onDuplicate == OnDuplicate.IGNORE) {
-        context.session().warn(SqlError.DUPLICATE_KEY, writer.duplicateEntry(row, key));
+        writer.warnOfDuplicate(row, key);
         return false;
       }
       if (onDuplicate == OnDuplicate.UPDATE) {

@@ -66,7 +66,11 @@ final class TableWriter {
   Optional<KeyedRow> find(Bytes uniqueKey) {
     context.checkCancelled();
     lock(List.of(uniqueKey));
-    return batch.find(uniqueKey);
+    Optional<KeyedRow> row = batch.find(uniqueKey);
+    if (row.isPresent()) {
+      context.redaction().onRowsOf(schema().tableName());
+    }
+    return row;
   }
 
   void insert(KeyedRow row, long number) {
@@ -126,25 +130,37 @@ final class TableWriter {
   }
 
   private RuntimeException duplicate(List<Change> changes, InvalidRequestException rejected) {
+    context.redaction().onRowsOf(schema().tableName());
     Bytes key = rejected.key().orElse(Bytes.EMPTY);
     for (int i = changes.size() - 1; i >= 0; i--) {
       Change change = changes.get(i);
       if (change.after() != null && batch.uniqueKeys(change.after()).contains(key)) {
-        String message = WriteErrors.atRow(change.number(), duplicateEntry(change.after(), key));
-        return new SqlException(SqlError.DUPLICATE_KEY, message, rejected);
+        return duplicateEntry(change.after(), key, change.number(), rejected);
       }
     }
     return rejected;
   }
 
-  /** Returns MySQL's message for a duplicate, from which ORMs extract the name of the key. */
-  String duplicateEntry(KeyedRow row, Bytes key) {
+  /** Adds a warning for a row that was skipped, because {@link #find} returned another. */
+  void warnOfDuplicate(KeyedRow row, Bytes key) {
+    SqlException warning = context.redaction().apply(duplicateEntry(row, key, 0, null));
+    context.session().warn(warning.error(), warning.getMessage());
+  }
+
+  /** Returns MySQL's error for a duplicate, from which ORMs extract the name of the key. */
+  private SqlException duplicateEntry(KeyedRow row, Bytes key, long number, Throwable cause) {
     List<String> values =
         batch.positionsOf(key).stream().map(at -> WriteErrors.text(row.values()[at])).toList();
-    return "Duplicate entry '%s' for key '%s.%s'"
-        .formatted(
-            String.join("-", values),
-            schema().name(),
-            batch.indexOf(key).map(IndexSchema::name).orElse("PRIMARY"));
+    String ending =
+        WriteErrors.atRow(
+            number,
+            "' for key '%s.%s'"
+                .formatted(
+                    schema().name(), batch.indexOf(key).map(IndexSchema::name).orElse("PRIMARY")));
+    return new SqlException(
+        SqlError.DUPLICATE_KEY,
+        "Duplicate entry '" + String.join("-", values) + ending,
+        "Duplicate entry '?" + ending,
+        cause);
   }
 }

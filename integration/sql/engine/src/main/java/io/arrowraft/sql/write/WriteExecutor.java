@@ -1,21 +1,15 @@
 package io.arrowraft.sql.write;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.SqlErrors;
-import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.WritePlan;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.route.QueryRouter;
-import io.arrowraft.sql.session.Privilege;
-import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
-import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Runs DML in the transaction of a statement. Thread-safe. */
 public final class WriteExecutor {
@@ -30,23 +24,10 @@ public final class WriteExecutor {
 
   /** Applies the writes of a statement whose plan is a {@link WritePlan}. */
   public UpdateResult execute(BoundStatement statement, StatementContext context) {
-    try {
-      return statement.plan() instanceof WritePlan.Insert insert
-          ? insert(statement, insert, context)
-          : new ChangeExecution(context, (WritePlan.Change) statement.plan())
-              .run(queries, statement.parameters());
-    } catch (RuntimeException failure) {
-      SqlException error = SqlErrors.translate(failure);
-      SqlUser user = context.session().user();
-      // The message shows the values that the constraint has read, which may be stored ones.
-      if (error.error() == SqlError.CHECK_VIOLATED
-          && updatedTables(statement)
-              .anyMatch(table -> !user.has(Privilege.SELECT, table.namespace(), table.name()))) {
-        throw SqlError.CHECK_VIOLATED.exception(
-            "A row violates a CHECK constraint. The details require the SELECT privilege on the table.");
-      }
-      throw error;
-    }
+    return statement.plan() instanceof WritePlan.Insert insert
+        ? insert(statement, insert, context)
+        : new ChangeExecution(context, (WritePlan.Change) statement.plan())
+            .run(queries, statement.parameters());
   }
 
   private UpdateResult insert(
@@ -60,16 +41,6 @@ public final class WriteExecutor {
     throw SqlError.LOCK_WAIT_TIMEOUT.exception(
         "Other transactions changed the rows of table %s during each of %d attempts to lock them. Retry the statement.",
         plan.table().tableName(), ATTEMPTS_MAX);
-  }
-
-  private static Stream<TableName> updatedTables(BoundStatement statement) {
-    if (statement.plan() instanceof WritePlan.Insert insert) {
-      return insert.onDuplicate() == WritePlan.OnDuplicate.UPDATE
-          ? Stream.of(insert.table().tableName())
-          : Stream.empty();
-    }
-    return ((WritePlan.Change) statement.plan())
-        .targets().stream().map(target -> target.table().tableName());
   }
 
   /** Returns the lines of {@code EXPLAIN}. */
