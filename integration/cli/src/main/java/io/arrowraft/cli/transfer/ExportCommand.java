@@ -12,16 +12,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import me.tongfei.progressbar.ProgressBar;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
-import org.apache.spark.sql.types.VariantType;
 import org.apache.spark.sql.vectorized.ArrowColumnVector;
 import org.apache.spark.sql.vectorized.ColumnVector;
 import org.apache.spark.sql.vectorized.ColumnarArray;
@@ -90,6 +87,7 @@ public final class ExportCommand implements Callable<Integer> {
   private long export(SqlConnection connection, Path temporary) throws IOException {
     // Otherwise DML that was given by mistake would run.
     connection.execute("SET SESSION TRANSACTION READ ONLY");
+    connection.execute("SET arrowraft_variant_encoding = 'binary'");
     SqlConnection.Result result =
         connection.execute(
             source.query != null ? source.query : ServerTables.selectAll(source.table));
@@ -116,7 +114,6 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private static void write(VectorSchemaRoot batch, StructType schema, RowFileWriter writer) {
-    Function<String, Object> variants = TextValues.parser(DataTypes.VariantType);
     ColumnarArray[] columns = new ColumnarArray[schema.size()];
     for (int i = 0; i < columns.length; i++) {
       ColumnVector vector = new ArrowColumnVector(batch.getVector(i));
@@ -128,8 +125,6 @@ public final class ExportCommand implements Callable<Integer> {
         DataType type = schema.fields()[i].dataType();
         if (columns[i].isNullAt(at)) {
           row.setNullAt(i);
-        } else if (type instanceof VariantType) {
-          row.update(i, variants.apply(columns[i].getUTF8String(at).toString()));
         } else {
           row.update(i, columns[i].get(at, type));
         }

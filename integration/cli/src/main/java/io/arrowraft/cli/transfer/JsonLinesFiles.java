@@ -172,15 +172,18 @@ final class JsonLinesFiles {
   /** Writes a JSON Lines file. */
   static final class Output implements RowFileWriter {
     private final Writer out;
+    private final StructType schema;
     private final JacksonGenerator generator;
 
     Output(Path path, StructType schema) throws IOException {
+      this.schema = schema;
       out = Files.newBufferedWriter(path);
       generator = TextValues.jsonGenerator(schema, out);
     }
 
     @Override
     public void write(InternalRow row) {
+      TextVariants.checkRow(row, schema);
       generator.write(row);
       generator.writeLineEnding();
     }

@@ -177,6 +177,7 @@ final class TextValues {
     StringWriter out = new StringWriter();
     JacksonGenerator generator = jsonGenerator(type, out);
     return value -> {
+      TextVariants.check(value, type);
       out.getBuffer().setLength(0);
       if (value instanceof ArrayData array) {
         generator.write(array);

@@ -112,6 +112,31 @@ class ImportExportIT {
   }
 
   @Test
+  void variantsSurviveParquetAndAreRejectedWhereTextWouldChangeThem() {
+    sql.run(
+        "CREATE TABLE t (id INT PRIMARY KEY, v VARIANT, a ARRAY<VARIANT>)",
+        """
+        INSERT INTO t VALUES (1, to_variant_object(named_struct('d', DATE '2024-01-02')), NULL),
+          (2, parse_json('null'), NULL), (3, NULL, array(CAST(NULL AS VARIANT))),
+          (4, NULL, array(parse_json('null')))""");
+    String described = "SELECT id, schema_of_variant(v), a[0] IS NULL FROM %s ORDER BY id";
+    run(0, "export", "v.parquet", "--table=t");
+    run(0, "import", "v.parquet", "--table=copy");
+    assertThat(sql.rows(described.formatted("copy"))).isEqualTo(sql.rows(described.formatted("t")));
+
+    String row = "--query=SELECT * FROM t WHERE id = ";
+    assertThat(run(1, "export", "v.csv", row + 1)).contains("A VARIANT contains a DATE");
+    assertThat(run(1, "export", "v.jsonl", row + 2)).contains("contains JSON's null");
+    assertThat(run(1, "export", "v.jsonl", row + 3)).contains("contains SQL's NULL");
+    run(0, "export", "v.csv", row + 2);
+    run(0, "export", "v.jsonl", row + 4);
+    sql.run("DELETE FROM copy WHERE id IN (2, 4)");
+    run(0, "import", "v.csv", "--table=copy");
+    run(0, "import", "v.jsonl", "--table=copy");
+    assertThat(sql.rows(described.formatted("copy"))).isEqualTo(sql.rows(described.formatted("t")));
+  }
+
+  @Test
   void infersColumnsFromTheWholeCsvFile() throws IOException {
     String text = "\uFEFFid,price,day,note\r\n1,2,2024-01-02,7\r\n\r\n2,2.5,,\"a\r\nb\"\r\n";
     assertThat(importText(0, "a.csv", text, "--dry-run")).contains("Parsed 2 rows");

@@ -18,6 +18,7 @@ import java.util.function.Function;
  */
 public enum SystemVariable {
   ARROWRAFT_ROUTE("auto", oneOf("auto", "local", "coprocessor", "spark")),
+  ARROWRAFT_VARIANT_ENCODING("json", oneOf("json", "binary")),
   AUTO_INCREMENT_INCREMENT(1L),
   AUTO_INCREMENT_OFFSET(1L),
   AUTOCOMMIT(1L, SystemVariable::flag),

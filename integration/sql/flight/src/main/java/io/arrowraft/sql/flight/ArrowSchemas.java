@@ -2,6 +2,7 @@ package io.arrowraft.sql.flight;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.session.SessionState;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -18,15 +19,22 @@ import org.apache.spark.sql.util.ArrowUtils;
 
 /**
  * Maps columns to Arrow fields. The mapping is Spark's, except that a {@code VARIANT} column
- * becomes a JSON string, because few clients can decode its binary form.
+ * becomes a JSON string by default, because few clients can decode its binary form.
  */
 final class ArrowSchemas {
   private ArrowSchemas() {}
 
-  static Schema of(List<ResultColumn> columns, ZoneId zone) {
+  static Schema of(List<ResultColumn> columns, SessionState session) {
+    boolean binary =
+        session.variable("@@arrowraft_variant_encoding").value().toString().equals("binary");
+    ZoneId zone = session.timeZone();
     return new Schema(
         columns.stream()
-            .map(column -> field(column.name(), column.type(), column.nullable(), zone))
+            .map(
+                each ->
+                    binary
+                        ? sparkField(each.name(), each.type(), each.nullable(), zone)
+                        : field(each.name(), each.type(), each.nullable(), zone))
             .toList());
   }
 
@@ -38,6 +46,10 @@ final class ArrowSchemas {
           new FieldType(nullable, ArrowType.Utf8.INSTANCE, null, metadata.getMetadataMap());
       return new Field(name, json, List.of());
     }
+    return sparkField(name, type, nullable, zone);
+  }
+
+  private static Field sparkField(String name, DataType type, boolean nullable, ZoneId zone) {
     // Arrow accepts the name of a region or +HH:MM, but neither Z nor GMT+8.
     String zoneName = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.normalized().getId();
     try {

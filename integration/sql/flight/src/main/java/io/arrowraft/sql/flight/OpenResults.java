@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.QueryResult;
-import java.time.ZoneId;
+import io.arrowraft.sql.session.SessionState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +35,11 @@ final class OpenResults {
    * the call that started the query, and a small query completes at once. Requires the session's
    * lock.
    */
-  ResultCursor add(QueryResult result, ZoneId zone) {
+  ResultCursor add(QueryResult result, SessionState session) {
     ResultCursor cursor;
     try {
-      Schema schema = ArrowSchemas.of(result.columns(), zone);
-      cursor = new ResultCursor(new ResultBatches(result, schema, zone, resources));
+      Schema schema = ArrowSchemas.of(result.columns(), session);
+      cursor = new ResultCursor(new ResultBatches(result, schema, session.timeZone(), resources));
     } catch (RuntimeException failure) {
       result.rows().close();
       throw failure;

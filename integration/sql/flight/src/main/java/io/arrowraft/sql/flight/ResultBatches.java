@@ -13,6 +13,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.VectorUnloader;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
+import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
@@ -104,8 +105,11 @@ final class ResultBatches implements AutoCloseable {
     Object[] values = new Object[columns.size()];
     for (int i = 0; i < values.length; i++) {
       Object value = row.isNullAt(i) ? null : row.get(i, columns.get(i).type());
+      boolean text = schema.getFields().get(i).getType() instanceof ArrowType.Utf8;
       values[i] =
-          value instanceof VariantVal json ? UTF8String.fromString(json.toJson(zone)) : value;
+          text && value instanceof VariantVal json
+              ? UTF8String.fromString(json.toJson(zone))
+              : value;
     }
     return new GenericInternalRow(values);
   }

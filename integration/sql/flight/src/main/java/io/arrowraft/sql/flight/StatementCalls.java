@@ -43,7 +43,7 @@ record StatementCalls(FlightSession session) {
     if (!(result instanceof QueryResult query)) {
       return new FlightInfo(NO_COLUMNS, descriptor, List.of(), -1, BatchExecution.count(result));
     }
-    ResultCursor cursor = session.results().add(query, sql.state().timeZone());
+    ResultCursor cursor = session.results().add(query, sql.state());
     try {
       session.checkCancelled();
     } catch (RuntimeException cancelled) {
@@ -70,7 +70,7 @@ record StatementCalls(FlightSession session) {
       result.rows().close();
       columns = result.columns();
     }
-    return ArrowSchemas.of(columns, sql.state().timeZone());
+    return ArrowSchemas.of(columns, sql.state());
   }
 
   ActionCreatePreparedStatementResult prepare(SqlSession sql, String source) {
