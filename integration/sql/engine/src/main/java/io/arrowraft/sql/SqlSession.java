@@ -36,6 +36,9 @@ public final class SqlSession implements AutoCloseable {
   private final StatementAudit audit;
   private StatementRun current;
 
+  /** The error message for DML in autocommit mode; null if that is allowed. */
+  private String autocommitRejection;
+
   SqlSession(SqlEngine engine, ClientSession state) {
     this.engine = engine;
     this.state = state;
@@ -89,6 +92,11 @@ public final class SqlSession implements AutoCloseable {
             context -> {
               if (text.needsTransaction()) {
                 requireWritable();
+              }
+              if (autocommitRejection != null
+                  && text.isWrite()
+                  && state.transaction().isAutocommit()) {
+                throw SqlError.UNSUPPORTED.exception("%s", autocommitRejection);
               }
               return engine.planned().execute(text, arguments, context);
             },
@@ -179,6 +187,11 @@ public final class SqlSession implements AutoCloseable {
         false,
         () -> run(text::source, describe, Kind.OTHER));
     return new PreparedSql(text, List.copyOf(columns));
+  }
+
+  /** Makes DML outside a transaction fail with a message. */
+  public void rejectAutocommitWrites(String message) {
+    autocommitRejection = message;
   }
 
   /** Changes the current namespace. */

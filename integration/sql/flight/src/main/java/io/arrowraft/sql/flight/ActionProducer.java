@@ -115,6 +115,9 @@ abstract class ActionProducer extends NoOpFlightSqlProducer {
     if (!release && request.getAction() != EndSavepoint.END_SAVEPOINT_ROLLBACK) {
       throw SqlError.INVALID_ARGUMENT.exception("Specify whether to release or to roll back.");
     }
+    if (release) {
+      session().defects().beforeSavepointRelease();
+    }
     FlightTransaction transaction = session().transaction();
     run(sql -> transaction.endSavepoint(sql, request.getSavepointId(), release), listener);
   }

@@ -80,7 +80,8 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
       session =
           hasToken
               ? sessions.find(credentials.substring(BEARER.length()))
-              : Context.ROOT.call(() -> logIn(call, connection, credentials));
+              : Context.ROOT.call(
+                  () -> logIn(call, connection, credentials, ClientDefects.of(headers)));
     } catch (Exception failure) {
       StatusRuntimeException error = FlightErrors.translate(failure);
       call.close(error.getStatus(), error.getTrailers());
@@ -101,13 +102,14 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
     return credentials.regionMatches(true, 0, scheme, 0, scheme.length());
   }
 
-  private FlightSession logIn(ServerCall<?, ?> call, Connection connection, String credentials) {
+  private FlightSession logIn(
+      ServerCall<?, ?> call, Connection connection, String credentials, ClientDefects defects) {
     InetSocketAddress client =
         (InetSocketAddress) call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     // The lock also limits a connection to one expensive password check at a time.
     synchronized (connection) {
       if ("Handshake".equals(call.getMethodDescriptor().getBareMethodName())) {
-        return sessions.open(authenticate(credentials, client), client);
+        return sessions.open(authenticate(credentials, client), client, defects);
       }
       FlightSession previous = connection.session;
       if (previous != null && credentials.equals(connection.credentials)) {
@@ -118,7 +120,7 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
         }
         return previous;
       }
-      connection.session = sessions.open(authenticate(credentials, client), client);
+      connection.session = sessions.open(authenticate(credentials, client), client, defects);
       connection.credentials = credentials;
       return connection.session;
     }

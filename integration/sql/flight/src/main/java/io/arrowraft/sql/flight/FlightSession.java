@@ -30,6 +30,7 @@ final class FlightSession implements AutoCloseable {
   private final FlightResources resources;
   private final OpenResults results;
   private final SqlSession sql;
+  private final ClientDefects defects;
 
   /** The call that holds the lock, or null. Guarded by this object's monitor. */
   private Context running;
@@ -42,10 +43,17 @@ final class FlightSession implements AutoCloseable {
   private volatile boolean inTransaction;
   private volatile boolean closed;
 
-  FlightSession(FlightResources resources, SqlUser user, String clientAddress) {
+  FlightSession(
+      FlightResources resources, SqlUser user, String clientAddress, ClientDefects defects) {
+    this.defects = defects;
     this.resources = resources;
     this.results = new OpenResults(resources);
     this.sql = resources.engine().open(user, Dialect.SPARK, clientAddress, this::close);
+    defects.restrict(sql);
+  }
+
+  ClientDefects defects() {
+    return defects;
   }
 
   String token() {

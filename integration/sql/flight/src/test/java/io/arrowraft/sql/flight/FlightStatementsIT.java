@@ -8,6 +8,7 @@ import static org.apache.arrow.flight.FlightStatusCode.ALREADY_EXISTS;
 import static org.apache.arrow.flight.FlightStatusCode.CANCELLED;
 import static org.apache.arrow.flight.FlightStatusCode.INVALID_ARGUMENT;
 import static org.apache.arrow.flight.FlightStatusCode.NOT_FOUND;
+import static org.apache.arrow.flight.FlightStatusCode.UNIMPLEMENTED;
 import static org.apache.arrow.flight.SessionOptionValueFactory.makeSessionOptionValue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,8 +22,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.arrow.flight.Action;
+import org.apache.arrow.flight.FlightCallHeaders;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.GetSessionOptionsRequest;
+import org.apache.arrow.flight.HeaderCallOption;
 import org.apache.arrow.flight.SetSessionOptionsRequest;
 import org.apache.arrow.flight.SetSessionOptionsResult;
 import org.apache.arrow.flight.SetSessionOptionsResult.ErrorValue;
@@ -153,7 +156,35 @@ class FlightStatementsIT {
   }
 
   @Test
+  void rejectsTheJavaClientsRollbackToASavepointWhichIsSentAsARelease() {
+    Transaction transaction = client.sql().beginTransaction();
+    Savepoint savepoint = client.sql().beginSavepoint(transaction, "a");
+    fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, () -> client.sql().rollback(savepoint));
+  }
+
+  @Test
+  void jdbcDriverWritesOnlyInATransactionUnlessItAcceptsAutocommit() {
+    String update = "UPDATE " + namespace + ".t SET n = n + 1";
+    try (FlightTestClient jdbc = FlightTestClient.connectAs("JDBC Flight SQL Driver 19.0.0");
+        FlightTestClient accepting = FlightTestClient.connectAs("JDBC Flight SQL Driver 19.0.0")) {
+      fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, () -> jdbc.run(update));
+      jdbc.run("BEGIN", update, "COMMIT");
+      FlightCallHeaders headers = new FlightCallHeaders();
+      headers.insert("autocommit", "true");
+      accepting.sql().executeUpdate(update, new HeaderCallOption(headers));
+    }
+    assertThat(other.rows("SELECT n FROM t")).containsExactly("2");
+  }
+
+  @Test
   void transactionCommitsAndRollsBackToSavepoints() {
+    try (FlightTestClient correct = FlightTestClient.connectAs("correct")) {
+      correct.run("USE " + namespace);
+      useSavepoints(correct);
+    }
+  }
+
+  private void useSavepoints(FlightTestClient client) {
     Transaction transaction = client.sql().beginTransaction();
     client.sql().executeUpdate("UPDATE t SET n = 1", transaction);
     Savepoint savepoint = client.sql().beginSavepoint(transaction, "a");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.arrow.flight.CloseSessionRequest;
 import org.apache.arrow.flight.FlightClient;
+import org.apache.arrow.flight.FlightGrpcUtils;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.flight.FlightStatusCode;
@@ -45,6 +47,18 @@ record FlightTestClient(FlightClient flight, FlightSqlClient sql) implements Aut
     FlightTestClient client = connect(server);
     client.run("USE " + namespace);
     return client;
+  }
+
+  /** Connects with a user agent other than that of Arrow's Java client. */
+  static FlightTestClient connectAs(String userAgent) {
+    FlightClient flight =
+        FlightGrpcUtils.createFlightClient(
+            ALLOCATOR,
+            NettyChannelBuilder.forAddress("127.0.0.1", SERVER.port())
+                .usePlaintext()
+                .userAgent(userAgent)
+                .build());
+    return new FlightTestClient(flight, new FlightSqlClient(flight));
   }
 
   /** Runs updates, and returns the row count of the last one. */
