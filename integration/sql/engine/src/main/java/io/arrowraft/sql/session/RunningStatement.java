@@ -305,7 +305,7 @@ public final class RunningStatement implements StatementContext {
    */
   public SqlException undo(Throwable failure) {
     SqlException error =
-        cancellation != null && !isOfCommit(failure) 
+        cancellation != null && !isOfCommit(failure)
             ? cancellation
             : redaction.apply(SqlErrors.translate(failure));
     SessionTransaction current = session.transaction();

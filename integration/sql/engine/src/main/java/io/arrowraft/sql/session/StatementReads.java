@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Chooses the timestamp of every read of one attempt of a statement, on every route. A statement
- * that writes or locks reads at its <em>for-update timestamp</em>, which follows all commits so far.
- * Any other statement reads the snapshot of its isolation level.
+ * that writes or locks reads at its <em>for-update timestamp</em>, which follows all commits so
+ * far. Any other statement reads the snapshot of its isolation level.
  */
 public final class StatementReads {
   private final RunningStatement statement;

@@ -264,10 +264,7 @@ final class ForeignKeyEnforcer {
     String message =
         "%s. Table %s has no row with %s for table %s to refer to. Insert that row first."
             .formatted(
-                summary,
-                key.parent(),
-                ForeignKeyLink.describe(key, reference),
-                child.tableName());
+                summary, key.parent(), ForeignKeyLink.describe(key, reference), child.tableName());
     return new SqlException(
         SqlError.NO_REFERENCED_ROW, WriteErrors.atRow(change.number(), message), summary, null);
   }

@@ -44,7 +44,8 @@ record SourceConflicts(StatementContext context, TableName table) {
             reads
                 .firstOf(table, key)
                 .ifPresent(
-                    reader -> byReader.computeIfAbsent(reader, none -> new ArrayList<>()).add(key)));
+                    reader ->
+                        byReader.computeIfAbsent(reader, none -> new ArrayList<>()).add(key)));
     byReader.forEach(
         (reader, keys) -> {
           if (differ(reader, keys)) {

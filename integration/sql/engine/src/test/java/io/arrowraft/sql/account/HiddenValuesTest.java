@@ -88,7 +88,8 @@ final class HiddenValuesTest {
           .startsWith("Duplicate entry '?' for key 'p.u'");
       for (String statement :
           List.of(
-              "UPDATE IGNORE p SET a = 2", "INSERT IGNORE INTO p (id, a, s) VALUES (3, 1, 98765)")) {
+              "UPDATE IGNORE p SET a = 2",
+              "INSERT IGNORE INTO p (id, a, s) VALUES (3, 1, 98765)")) {
         user.run(statement);
         assertThat(user.rows("SHOW WARNINGS"))
             .singleElement()

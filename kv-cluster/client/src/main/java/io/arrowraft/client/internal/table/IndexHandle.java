@@ -74,7 +74,8 @@ public final class IndexHandle {
         reader,
         view -> {
           IndexSchema index = index(view.schema());
-          IndexLookups lookups = new IndexLookups(table, new PairReader(reader, view.schema(), index));
+          IndexLookups lookups =
+              new IndexLookups(table, new PairReader(reader, view.schema(), index));
           List<List<KeyValue>> entries = new ArrayList<>(keys.size());
           for (List<?> key : keys) {
             Object[] values = key.toArray();

@@ -44,7 +44,9 @@ final class IndexLookups {
   /** Runs the lookups and returns all entries that they found. */
   CompletableFuture<List<KeyValue>> run() {
     CompletableFuture<List<KeyValue>> values =
-        points.isEmpty() ? CompletableFuture.completedFuture(List.of()) : reader.get(points.keySet());
+        points.isEmpty()
+            ? CompletableFuture.completedFuture(List.of())
+            : reader.get(points.keySet());
     return scanAll().thenCombine(values, (scanned, stored) -> all(stored));
   }
 

@@ -51,7 +51,8 @@ public final class PairReader {
       visible =
           reader
               .get(key)
-              .thenApply(value -> value.isEmpty() ? List.of() : List.of(new KeyValue(key, value.get())));
+              .thenApply(
+                  value -> value.isEmpty() ? List.of() : List.of(new KeyValue(key, value.get())));
     } else {
       visible = reader.batchGet(keys).thenApply(PairReader::pairs);
     }

@@ -72,7 +72,7 @@ class IndexSnapshotTest extends LockingReadFixture {
   }
 
   private void change(WritableTransaction transaction, Random random) {
-    long id = 1 + random.nextInt(IDS);
+    long id = 1L + random.nextInt(IDS);
     String mail = random.nextInt(8) == 0 ? null : MAILS.get(random.nextInt(MAILS.size()));
     String city = CITIES.get(random.nextInt(CITIES.size()));
     // An optimistic transaction would accept the duplicate, and then fail to commit.
