@@ -2,6 +2,7 @@ package io.arrowraft.cli.backup;
 
 import io.arrowraft.cli.placement.PlacementEndpoints;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.runtime.Priority;
 import java.time.Duration;
@@ -23,6 +24,8 @@ final class BackupConnectionOptions {
         pd.clientOptions()
             .withApplicationName("backup")
             .withPriority(Priority.LOW)
+            // A restore is the only writer of its raw keys.
+            .withLostResponses(LostResponsePolicy.REPEAT)
             .withTimeouts(
                 new Timeouts(
                     defaults.request(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.e2e.load.StoreInspector;
 import java.nio.file.Path;
@@ -41,7 +42,10 @@ class KillIT {
     int[] ports = LocalCluster.freePorts(STORES + 1);
     try (LocalCluster cluster =
             LocalCluster.start(data, STORES, ports[0], ports[1], "--split-size=1");
-        AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()));
+        AsyncClient client =
+            AsyncClient.connect(
+                ClientOptions.of(cluster.pdAddress())
+                    .withLostResponses(LostResponsePolicy.REPEAT));
         StoreInspector stores = new StoreInspector(client)) {
       ConditionPoller.awaitCondition(
           "a replica on each store", RECOVERY_TIMEOUT, () -> stores.regionWithoutReplicas(STORES));

@@ -83,7 +83,7 @@ public record ClientOptions(
         LockTimes.defaults(),
         Limits.defaults(),
         CommitModes.twoPhase(),
-        LostResponsePolicy.REPEAT,
+        LostResponsePolicy.SURFACE,
         ReadPreference.leader(),
         true,
         Priority.NORMAL,

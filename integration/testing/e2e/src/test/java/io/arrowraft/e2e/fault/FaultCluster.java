@@ -2,6 +2,7 @@ package io.arrowraft.e2e.fault;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;
@@ -243,7 +244,8 @@ final class FaultCluster implements AutoCloseable {
   }
 
   AsyncClient connect() {
-    return AsyncClient.connect(ClientOptions.of(pdAddress()));
+    return AsyncClient.connect(
+        ClientOptions.of(pdAddress()).withLostResponses(LostResponsePolicy.REPEAT));
   }
 
   /** Returns the first placement driver member. */

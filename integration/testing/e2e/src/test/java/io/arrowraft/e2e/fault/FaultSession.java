@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.load.FaultLoad;
@@ -56,6 +57,7 @@ final class FaultSession implements AutoCloseable {
     this.shortTimeoutClient =
         AsyncClient.connect(
             ClientOptions.of(cluster.pdAddress())
+                .withLostResponses(LostResponsePolicy.REPEAT)
                 .withTimeouts(
                     new Timeouts(
                         Duration.ofSeconds(1),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.NoRetryWorkload;
@@ -47,7 +48,10 @@ class ScaleLongIT {
     try (LocalCluster cluster =
             LocalCluster.start(
                 data, STORES, ports[0], ports[1], "--labels=zone=a", "--labels=zone=b");
-        AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+        AsyncClient client =
+            AsyncClient.connect(
+                ClientOptions.of(cluster.pdAddress())
+                    .withLostResponses(LostResponsePolicy.REPEAT))) {
       NoRetryWorkload.split(client, "scale", CALLERS, REGIONS);
       NoRetryWorkload load = new NoRetryWorkload("scale", List.of(client), CALLERS);
       try (load) {

@@ -198,53 +198,48 @@ class RawClientTest {
         .isEqualTo(ErrorCode.SERVER_BUSY);
   }
 
+  private AsyncRawClient resending() {
+    return cluster
+        .client(
+            ClientOptions.of(FakeCluster.PD_ADDRESS).withLostResponses(LostResponsePolicy.REPEAT))
+        .raw();
+  }
+
   @Test
-  void retriesPutAfterLostResponse() {
+  void retriesPutAfterLostResponseWhenResendingIsEnabled() {
     cluster.fault("RawPut", Fault.LOSE_ANSWER);
-    world.await(raw.put(key("a"), key("1")));
+    world.await(resending().put(key("a"), key("1")));
     assertThat(world.await(raw.get(key("a")))).contains(key("1"));
   }
 
   @Test
-  void reportsUnknownOutcomeForLostWriteResponseWhenResendingIsDisabled() {
-    AsyncRawClient once =
-        cluster
-            .client(
-                ClientOptions.of(FakeCluster.PD_ADDRESS)
-                    .withLostResponses(LostResponsePolicy.SURFACE))
-            .raw();
+  void reportsUnknownOutcomeForLostWriteResponseByDefault() {
     cluster.fault("RawPut", Fault.LOSE_ANSWER);
-    assertThatThrownBy(() -> world.await(once.put(key("a"), key("1"))))
+    assertThatThrownBy(() -> world.await(raw.put(key("a"), key("1"))))
         .isInstanceOf(OutcomeUnknownException.class);
     assertThat(cluster.calls("RawPut")).isEqualTo(1);
     world.await(raw.put(key("a"), key("2")));
-    assertThat(world.await(once.get(key("a")))).contains(key("2"));
+    assertThat(world.await(raw.get(key("a")))).contains(key("2"));
 
     cluster.fault("RawDelete", Fault.LOSE_ANSWER);
-    assertThatThrownBy(() -> world.await(once.delete(key("a"))))
+    assertThatThrownBy(() -> world.await(raw.delete(key("a"))))
         .isInstanceOf(OutcomeUnknownException.class);
     cluster.fault("RawBatchPut", Fault.LOSE_ANSWER);
-    assertThatThrownBy(() -> world.await(once.batchPut(pairs(3))))
+    assertThatThrownBy(() -> world.await(raw.batchPut(pairs(3))))
         .isInstanceOf(OutcomeUnknownException.class);
     cluster.fault("RawDeleteRange", Fault.LOSE_ANSWER);
-    assertThatThrownBy(() -> world.await(once.deleteRange(key("a"), key("z"))))
+    assertThatThrownBy(() -> world.await(raw.deleteRange(key("a"), key("z"))))
         .isInstanceOf(OutcomeUnknownException.class);
   }
 
   @Test
-  void retriesWritesAfterRegionErrorsEvenWhenResendingLostWritesIsDisabled() {
-    AsyncRawClient once =
-        cluster
-            .client(
-                ClientOptions.of(FakeCluster.PD_ADDRESS)
-                    .withLostResponses(LostResponsePolicy.SURFACE))
-            .raw();
+  void retriesWritesAfterRegionErrorsByDefault() {
     cluster.regionError(
         "RawPut", Error.newBuilder().setNotLeader(NotLeader.getDefaultInstance()).build());
     cluster.regionError(
         "RawPut", Error.newBuilder().setServerIsBusy(ServerIsBusy.getDefaultInstance()).build());
-    world.await(once.put(key("a"), key("1")));
-    assertThat(world.await(once.get(key("a")))).contains(key("1"));
+    world.await(raw.put(key("a"), key("1")));
+    assertThat(world.await(raw.get(key("a")))).contains(key("1"));
   }
 
   @Test
@@ -252,7 +247,7 @@ class RawClientTest {
     for (int i = 0; i < 100; i++) {
       cluster.fault("RawPut", Fault.LOSE_REQUEST);
     }
-    assertThatThrownBy(() -> world.await(raw.put(key("a"), key("1"))))
+    assertThatThrownBy(() -> world.await(resending().put(key("a"), key("1"))))
         .isInstanceOf(OutcomeUnknownException.class);
   }
 

@@ -9,6 +9,8 @@ import io.arrowraft.client.fake.FakeCluster;
 import io.arrowraft.client.fake.FakeCluster.Fault;
 import io.arrowraft.client.fake.VirtualWorld;
 import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.keys.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +21,11 @@ import org.junit.jupiter.api.Test;
 class RequestCoalescerTest {
   private final VirtualWorld world = new VirtualWorld();
   private final FakeCluster cluster = new FakeCluster(world);
-  private final AsyncRawClient raw = cluster.client().raw();
+  private final AsyncRawClient raw =
+      cluster
+          .client(
+              ClientOptions.of(FakeCluster.PD_ADDRESS).withLostResponses(LostResponsePolicy.REPEAT))
+          .raw();
 
   @Test
   void coalescesConcurrentCallsToSameRegion() {
