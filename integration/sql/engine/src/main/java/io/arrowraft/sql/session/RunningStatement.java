@@ -40,12 +40,13 @@ public final class RunningStatement implements StatementContext {
   private final long startNanos = System.nanoTime();
   private final long startMicros = DateTimeUtils.instantToMicros(Instant.now());
   private final List<Runnable> cancelActions = new ArrayList<>();
+  private final StatementReads reads = new StatementReads(this);
+  private final ErrorRedaction redaction;
   private final boolean writing;
   private boolean standalone;
   private boolean detached;
   private QueryTag query;
 
-  private volatile TransactionalReader reader;
   private volatile SqlException cancellation;
   private volatile Thread waiter;
 
@@ -67,6 +68,7 @@ public final class RunningStatement implements StatementContext {
     this.registry = registry;
     this.session = session;
     this.description = description;
+    this.redaction = new ErrorRedaction(session.user());
     this.writing = writing;
     this.timeout = timeout.isZero() ? TIMEOUT_MAX : timeout;
     this.memory = registry.memory().new Reservation("The statement");
@@ -94,6 +96,10 @@ public final class RunningStatement implements StatementContext {
   /** Makes the statement read the latest data, outside the session's transaction. */
   public void detach() {
     detached = true;
+  }
+
+  boolean isDetached() {
+    return detached;
   }
 
   boolean isStandalone() {
@@ -128,15 +134,17 @@ public final class RunningStatement implements StatementContext {
 
   @Override
   public TransactionalReader reader() {
-    if (reader == null) {
-      reader = detached ? await(engine().client().snapshot()) : session.transaction().reader(this);
-    }
-    return reader;
+    return reads.reader();
   }
 
-  /** Returns the reader if the statement has one. Any thread may call it. */
-  TransactionalReader currentReader() {
-    return reader;
+  @Override
+  public StatementReads reads() {
+    return reads;
+  }
+
+  @Override
+  public ErrorRedaction redaction() {
+    return redaction;
   }
 
   @Override
@@ -281,9 +289,10 @@ public final class RunningStatement implements StatementContext {
       memory.shrink(Long.MAX_VALUE);
       session.transaction().reserveRetained();
       transaction.release(before);
+      reads.keep();
     } else if (!detached
         && !session.transaction().isOpen()
-        && (reader != null || transaction != null)) {
+        && (reads.currentSnapshot() != null || transaction != null)) {
       session.transaction().commit();
     }
     forgetAttempt();
@@ -296,7 +305,9 @@ public final class RunningStatement implements StatementContext {
    */
   public SqlException undo(Throwable failure) {
     SqlException error =
-        cancellation != null && !isOfCommit(failure) ? cancellation : SqlErrors.translate(failure);
+        cancellation != null && !isOfCommit(failure)
+            ? cancellation
+            : redaction.apply(SqlErrors.translate(failure));
     SessionTransaction current = session.transaction();
     boolean wasOpen = current.isOpen();
     if (wasOpen ? error.error() == SqlError.DEADLOCK : current.hasStarted()) {
@@ -331,7 +342,7 @@ public final class RunningStatement implements StatementContext {
   }
 
   private void forgetAttempt() {
-    reader = null;
+    reads.reset();
     transaction = null;
     before = null;
     memory.shrink(Long.MAX_VALUE);

@@ -18,6 +18,7 @@ import java.util.function.Function;
  */
 public enum SystemVariable {
   ARROWRAFT_ROUTE("auto", oneOf("auto", "local", "coprocessor", "spark")),
+  ARROWRAFT_VARIANT_ENCODING("json", oneOf("json", "binary")),
   AUTO_INCREMENT_INCREMENT(1L),
   AUTO_INCREMENT_OFFSET(1L),
   AUTOCOMMIT(1L, SystemVariable::flag),
@@ -184,7 +185,7 @@ public enum SystemVariable {
   private static Object isolation(String text) {
     if ("SERIALIZABLE".equalsIgnoreCase(text)) {
       throw new IllegalArgumentException(
-          "Use REPEATABLE-READ, which is snapshot isolation, and lock the rows that a decision"
+          "Use REPEATABLE-READ, and lock the rows that a decision"
               + " depends on with SELECT ... FOR UPDATE.");
     }
     // The standard allows a stronger level than the requested one.

@@ -13,6 +13,7 @@ import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -52,6 +53,10 @@ final class TableWriter {
     return batch;
   }
 
+  SourceConflicts conflicts() {
+    return new SourceConflicts(context, schema().tableName());
+  }
+
   /** Locks unique keys and their rows together, so that {@link #find} needs no round trip. */
   void lock(Collection<Bytes> uniqueKeys) {
     context.await(batch.lock(uniqueKeys));
@@ -61,7 +66,11 @@ final class TableWriter {
   Optional<KeyedRow> find(Bytes uniqueKey) {
     context.checkCancelled();
     lock(List.of(uniqueKey));
-    return batch.find(uniqueKey);
+    Optional<KeyedRow> row = batch.find(uniqueKey);
+    if (row.isPresent()) {
+      context.redaction().onRowsOf(schema().tableName());
+    }
+    return row;
   }
 
   void insert(KeyedRow row, long number) {
@@ -104,6 +113,9 @@ final class TableWriter {
     List<Change> changes = pending;
     pending = new ArrayList<>();
     if (!changes.isEmpty()) {
+      conflicts()
+          .requireSameRows(
+              changes.stream().map(Change::before).filter(Objects::nonNull).map(KeyedRow::key));
       context.markWritten(schema().tableName());
       context.reserve(batch.pendingBytes());
     }
@@ -118,25 +130,37 @@ final class TableWriter {
   }
 
   private RuntimeException duplicate(List<Change> changes, InvalidRequestException rejected) {
+    context.redaction().onRowsOf(schema().tableName());
     Bytes key = rejected.key().orElse(Bytes.EMPTY);
     for (int i = changes.size() - 1; i >= 0; i--) {
       Change change = changes.get(i);
       if (change.after() != null && batch.uniqueKeys(change.after()).contains(key)) {
-        String message = WriteErrors.atRow(change.number(), duplicateEntry(change.after(), key));
-        return new SqlException(SqlError.DUPLICATE_KEY, message, rejected);
+        return duplicateEntry(change.after(), key, change.number(), rejected);
       }
     }
     return rejected;
   }
 
-  /** Returns MySQL's message for a duplicate, from which ORMs extract the name of the key. */
-  String duplicateEntry(KeyedRow row, Bytes key) {
+  /** Adds a warning for a row that was skipped, because {@link #find} returned another. */
+  void warnOfDuplicate(KeyedRow row, Bytes key) {
+    SqlException warning = context.redaction().apply(duplicateEntry(row, key, 0, null));
+    context.session().warn(warning.error(), warning.getMessage());
+  }
+
+  /** Returns MySQL's error for a duplicate, from which ORMs extract the name of the key. */
+  private SqlException duplicateEntry(KeyedRow row, Bytes key, long number, Throwable cause) {
     List<String> values =
         batch.positionsOf(key).stream().map(at -> WriteErrors.text(row.values()[at])).toList();
-    return "Duplicate entry '%s' for key '%s.%s'"
-        .formatted(
-            String.join("-", values),
-            schema().name(),
-            batch.indexOf(key).map(IndexSchema::name).orElse("PRIMARY"));
+    String ending =
+        WriteErrors.atRow(
+            number,
+            "' for key '%s.%s'"
+                .formatted(
+                    schema().name(), batch.indexOf(key).map(IndexSchema::name).orElse("PRIMARY")));
+    return new SqlException(
+        SqlError.DUPLICATE_KEY,
+        "Duplicate entry '" + String.join("-", values) + ending,
+        "Duplicate entry '?" + ending,
+        cause);
   }
 }
