@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.analysis.AnalysisContext;
+import org.apache.spark.sql.catalyst.expressions.Floor;
 import org.apache.spark.sql.catalyst.plans.logical.ColumnDefinition;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Sample;
@@ -21,6 +22,10 @@ import scala.collection.mutable.Map;
 
 /** Accesses the internals of Spark whose names or types differ between the supported versions. */
 public final class SparkInternals {
+  /** Whether FLOOR and CEIL of a DOUBLE can overflow, as since Spark 4.3, instead of clamping. */
+  public static final boolean FLOOR_CAN_OVERFLOW =
+      Stream.of(Floor.class.getMethods()).anyMatch(it -> it.getName().equals("failOnError"));
+
   private static final boolean LENGTH_WITH_COLLATION = VarcharType.apply(1).productArity() > 1;
 
   /** Spark 4.3 removed the word "Join" from the name of the setting and of its accessor. */

@@ -2,6 +2,7 @@ package io.arrowraft.spark.read.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.IntervalType;
 import java.math.MathContext;
@@ -91,6 +92,7 @@ public final class FunctionCallTranslator {
       case "%" -> inMode(arithmetic(ScalarFunction.REMAINDER, arguments), mode);
       case "ABS" -> absolute(unrounded(rowFunction(name, arguments)), mode);
       case "ROUND" -> round(arguments.get(0), arguments.get(1));
+      case "FLOOR", "CEIL" -> floorOrCeil(name, arguments);
       case "UPPER", "LOWER" -> caseMapping(name, arguments.get(0));
       case "COALESCE" -> coalesce(arguments);
       case "GREATEST", "LEAST" -> rowFunction(name, requireInfallible(arguments));
@@ -267,6 +269,13 @@ public final class FunctionCallTranslator {
         value,
         DataType.decimal(Math.min(precision, DataType.DECIMAL_PRECISION_MAX), scale),
         Optional.empty());
+  }
+
+  private static Expression floorOrCeil(String name, List<Expression> arguments) {
+    NotPushableException.unless(
+        !(SparkInternals.FLOOR_CAN_OVERFLOW && arguments.get(0).type().isFloating()),
+        "stores clamp a result that this version of Spark reports as an overflow");
+    return rowFunction(name, arguments);
   }
 
   private Expression caseMapping(String name, Expression text) {

@@ -7,6 +7,7 @@ import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
+import org.apache.spark.SparkArithmeticException;
 import org.apache.spark.sql.AnalysisException;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -26,6 +27,24 @@ class SparkPlansIT extends SparkClusterTestBase {
   @Tag("newest-spark")
   void runsOnTheSparkVersionThatTheBuildSelected() {
     assertThat(spark().version()).isEqualTo(System.getProperty("expected.spark.version"));
+  }
+
+  @Test
+  @Tag("newest-spark")
+  void floorAndCeilOfHugeDoubleFailOnlyIfTheyDoWithoutPushdown() {
+    for (String function : List.of("floor", "ceil")) {
+      String filter = function + "(CAST(n_nationkey AS DOUBLE) * 1e300) > 0";
+      assertThat(countOrError(read("tpch.nation", Map.of()).where(filter)))
+          .isEqualTo(countOrError(read("tpch.nation", PUSH_NOTHING).where(filter)));
+    }
+  }
+
+  private static String countOrError(Dataset<Row> rows) {
+    try {
+      return String.valueOf(rows.count());
+    } catch (SparkArithmeticException overflow) {
+      return overflow.getCondition();
+    }
   }
 
   @Test
