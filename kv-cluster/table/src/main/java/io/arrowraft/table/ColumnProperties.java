@@ -9,7 +9,7 @@ import java.util.Optional;
  * {@code column.mysql-type.price}. They are renamed and dropped with their column.
  */
 public final class ColumnProperties {
-  private static final String PREFIX = "column.";
+  static final String PREFIX = "column.";
 
   private ColumnProperties() {}
 

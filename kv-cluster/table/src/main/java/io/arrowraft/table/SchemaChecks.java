@@ -188,6 +188,7 @@ record SchemaChecks(TableName table, List<Column> columns) {
   void properties(Map<String, String> properties) {
     long bytes = 0;
     for (Map.Entry<String, String> each : properties.entrySet()) {
+      PropertyNames.requireExactCase(each.getKey(), PropertyNames.INTERPRETED);
       bytes +=
           SchemaStrings.checkedBytes("Table " + table + ": the name of a property", each.getKey());
       bytes +=

@@ -77,6 +77,7 @@ final class SchemaEditor {
     } else if (edit instanceof SchemaEdit.OfField field) {
       editField(field);
     } else if (edit instanceof SchemaEdit.Property property) {
+      PropertyNames.requireExactCase(property.name(), PropertyNames.INTERPRETED);
       if (property.name().equals(ColumnarPolicy.PROPERTY)) {
         List<String> names = columns.stream().map(Column::name).toList();
         property.value().ifPresent(value -> ColumnarPolicy.check(value, names));

@@ -8,6 +8,7 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.Partitioning;
+import io.arrowraft.table.PropertyNames;
 import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -42,6 +44,12 @@ public final class TableProperties {
 
   /** Property that exposes the table id, from which users of a TiKV client can compute row keys. */
   private static final String TABLE_ID = TableProperty.TABLE_ID.key();
+
+  private static final List<String> INTERPRETED =
+      Stream.concat(
+              Stream.of(TableProperty.values()).map(TableProperty::key),
+              PropertyNames.INTERPRETED.stream())
+          .toList();
 
   private TableProperties() {}
 
@@ -185,6 +193,11 @@ public final class TableProperties {
               + name.substring(TableCatalog.OPTION_PREFIX.length())
               + "'. Tables do not store OPTIONS. Set the option on the catalog or on the read"
               + " instead.");
+    }
+    try {
+      PropertyNames.requireExactCase(name, INTERPRETED);
+    } catch (SchemaException rejected) {
+      throw invalid(rejected.getMessage());
     }
     if (name.matches("(?i)primary.?keys?")) {
       throw invalid("Unknown table property '" + name + "'. Did you mean '" + PRIMARY_KEY + "'?");

@@ -253,6 +253,16 @@ class AlterTableIT {
   }
 
   @Test
+  void deleteOfAllRowsKeepsTheTableId() {
+    sql.run("CREATE TABLE emptied (id INT PRIMARY KEY)", "INSERT INTO emptied VALUES (1)");
+    List<String> properties = sql.rows("SHOW TBLPROPERTIES emptied");
+    sql.run("DELETE FROM emptied");
+    assertThat(sql.rows("SHOW TBLPROPERTIES emptied"))
+        .isEqualTo(properties)
+        .anyMatch(row -> row.startsWith("table-id"));
+  }
+
+  @Test
   void setsColumnarPropertyAndWarmsTable() {
     sql.run(
         "CREATE TABLE w (id INT PRIMARY KEY, n INT, m INT) TBLPROPERTIES ('columnar' = 'off')",
@@ -264,6 +274,9 @@ class AlterTableIT {
     assertThat(sql.rows("CALL system.warm('w', 'n', timeout_seconds => 60)").get(0))
         .matches("[0-9]+[|]1[|][01]");
     sql.fails(SqlError.INVALID_ARGUMENT, "CALL system.warm('w', 'n', 'soon')");
+    sql.fails(SqlError.INVALID_ARGUMENT, "ALTER TABLE w SET TBLPROPERTIES ('COLUMNAR' = 'off')");
+    sql.fails(
+        SqlError.INVALID_ARGUMENT, "CREATE TABLE w2 (n INT) TBLPROPERTIES ('Columnar' = 'off')");
     sql.fails(SqlError.INVALID_ARGUMENT, "ALTER TABLE w RENAME COLUMN n TO `a,b`");
   }
 

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
@@ -83,7 +86,23 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
     String alter = "ALTER TABLE c.ddl.policy SET TBLPROPERTIES ";
     assertThatThrownBy(() -> sql(create + "('columnar' = 'on')"))
         .hasMessageContaining("must be auto, off, eager");
+    for (String name : List.of("COLUMNAR", "Identity", "INDEX.by_n", "Unique.by_n")) {
+      assertThatThrownBy(() -> sql(create + "('" + name + "' = 'n')"))
+          .hasMessageContaining("Did you mean '" + name.toLowerCase(Locale.ROOT));
+    }
     sql(create + "('columnar' = 'eager(n)')");
+    assertThatThrownBy(() -> sql(alter + "('Columnar' = 'off')"))
+        .hasMessageContaining("Did you mean 'columnar'");
+    assertThatThrownBy(() -> sql("ALTER TABLE c.ddl.policy UNSET TBLPROPERTIES ('COLUMNAR')"))
+        .hasMessageContaining("Did you mean 'columnar'");
+    assertThatThrownBy(
+            () ->
+                TableDefinition.named("ddl.java")
+                    .column("n", DataType.BIGINT)
+                    .properties(Map.of("COLUMNAR", "off"))
+                    .build()
+                    .toSchema(1))
+        .hasMessageContaining("Did you mean 'columnar'");
     assertThatThrownBy(() -> sql(alter + "('columnar' = 'eager(x)')"))
         .hasMessageContaining("names column 'x'");
 

@@ -1,0 +1,39 @@
+package io.arrowraft.table;
+
+import java.util.List;
+
+/**
+ * The names of the table properties that have an effect. Property names are case-sensitive, so one
+ * of these in another case would be stored as a user's own property and be ignored.
+ */
+public final class PropertyNames {
+  /** The names that every client interprets. One that ends with a period is a prefix. */
+  public static final List<String> INTERPRETED =
+      List.of(
+          ColumnarPolicy.PROPERTY,
+          TableSchema.COMMENT,
+          Partitioning.Kind.PARTITIONED.property(),
+          Partitioning.Kind.CLUSTERED.property(),
+          ColumnProperties.PREFIX,
+          TableConstraint.ForeignKey.BACK_REFERENCE_PREFIX);
+
+  private PropertyNames() {}
+
+  /**
+   * Checks the name of a property.
+   *
+   * @param interpreted names and prefixes, as in {@link #INTERPRETED}
+   * @throws SchemaException if the name differs from one of them only in case
+   */
+  public static void requireExactCase(String name, List<String> interpreted) {
+    for (String known : interpreted) {
+      if ((known.endsWith(".") || name.length() == known.length())
+          && name.regionMatches(true, 0, known, 0, known.length())
+          && !name.startsWith(known)) {
+        throw new SchemaException(
+            "Unknown table property '%s': property names are case-sensitive. Did you mean '%s'?"
+                .formatted(name, known + name.substring(known.length())));
+      }
+    }
+  }
+}
