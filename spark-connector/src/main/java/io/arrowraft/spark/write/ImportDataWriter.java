@@ -3,7 +3,9 @@ package io.arrowraft.spark.write;
 import io.arrowraft.spark.cluster.ImportWriter;
 import io.arrowraft.spark.types.SparkValues;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
+import io.arrowraft.table.NestedValues;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
@@ -24,6 +26,9 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
   private long heldBytes;
   private long count;
 
+  /** The last imported row if rows are to be distinct; otherwise empty. */
+  private List<Object> previous = List.of();
+
   /** Converts rows to {@code UnsafeRow} for buffering. Created lazily. */
   private UnsafeProjection compact;
 
@@ -35,6 +40,7 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
    *
    * @param generated null if the table generates no values
    * @param replaceWhere the predicate that rows must match; null if there is none
+   * @param distinct whether to skip a row that equals the previous one, unless its key is generated
    * @param heldBytesMax maximum total size of the rows that a task returns to the driver
    */
   record Factory(
@@ -42,6 +48,7 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
       StructType rows,
       GeneratedValues generated,
       ReplaceWhere replaceWhere,
+      boolean distinct,
       long heldBytesMax)
       implements DataWriterFactory {
     private static final long serialVersionUID = 1L;
@@ -106,8 +113,13 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
 
   private void insert(InternalRow row) {
     Object[] values = SparkValues.of(row, write.rows());
-    if (write.generated() != null) {
-      write.generated().clear(values, false);
+    boolean getsKey = write.generated() != null && write.generated().clear(values, false);
+    if (write.distinct() && !getsKey) {
+      List<Object> next = Arrays.asList(values.clone());
+      if (NestedValues.equal(next, previous)) {
+        return;
+      }
+      previous = next;
     }
     writer.insert(values);
   }

@@ -51,6 +51,9 @@ public final class ImportWrite
   private final TargetReads targetReads;
   private final ReplaceWhere replaceWhere;
 
+  /** Whether identical rows are written once, as an upsert does. */
+  private final boolean distinct;
+
   /** The staged rows of the import, or null until the write tasks are created. */
   private StagedRows staged;
 
@@ -65,12 +68,17 @@ public final class ImportWrite
       Consumer<StagedRows> publish,
       Optional<TikvBatchWrite> forFewRows) {
     this.table = table;
-    this.layout = WriteLayout.ofImport(table, options.distribution());
+    this.distinct = options.upsert() && !table.primaryKeyColumns().isEmpty();
+    this.layout =
+        distinct
+            ? WriteLayout.ofUpsertingImport(table, options.distribution())
+            : WriteLayout.ofImport(table, options.distribution());
     this.stage = stage;
     this.publish = publish;
     this.forFewRows = forFewRows;
     this.replaceWhere = ReplaceWhere.of(table, options);
-    this.targetReads = new TargetReads(cluster, table.tableName(), options.hold());
+    this.targetReads =
+        new TargetReads(cluster, table.tableName(), options.hold());
   }
 
   /**
@@ -151,6 +159,7 @@ public final class ImportWrite
         SparkTypes.schema(table),
         GeneratedValues.of(table).orElse(null),
         replaceWhere,
+        distinct,
         heldBytesMax);
   }
 

@@ -71,6 +71,11 @@ record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> 
         : new WriteLayout(mode, table.keyColumns().stream().map(Column::name).toList(), 0);
   }
 
+  /** Returns the layout for a bulk import in which the rows that share a key must be adjacent. */
+  static WriteLayout ofUpsertingImport(TableSchema table, Mode mode) {
+    return new WriteLayout(mode == Mode.AUTO ? Mode.HASH : mode, rowId(table), 0);
+  }
+
   /**
    * Returns the layout for a micro-batch. Range distribution is never used, because sampling would
    * run the micro-batch and its state updates twice. Upserts are always hash-distributed, so that
