@@ -10,7 +10,6 @@ import io.arrowraft.spark.extensions.StreamResumeCheck;
 import io.arrowraft.spark.extensions.StreamStartRule;
 import io.arrowraft.spark.extensions.workarounds.CharPaddingRule;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
-import io.arrowraft.spark.extensions.workarounds.DeleteAllRule;
 import io.arrowraft.spark.extensions.workarounds.GroupFilterRule;
 import io.arrowraft.spark.extensions.workarounds.MergeValuesRule;
 import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
@@ -40,7 +39,6 @@ public final class TikvSessionExtensions
     SupportedSpark.require();
     // Normalization rules run once on the whole plan, including subqueries, before optimization.
     extensions.injectPlanNormalizationRule(session -> new RowCounts.Report());
-    extensions.injectPlanNormalizationRule(session -> new DeleteAllRule());
     extensions.injectPlanNormalizationRule(session -> new CharPaddingRule());
     extensions.injectPlanNormalizationRule(session -> new WrittenLengthsRule());
     extensions.injectPlanNormalizationRule(session -> new RandomSplitRule());

@@ -39,7 +39,6 @@ import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
-import org.apache.spark.sql.connector.catalog.TruncatableTable;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.read.streaming.ReportsSinkMetrics;
@@ -63,7 +62,6 @@ public class TikvTable
         SupportsWrite,
         SupportsRowLevelOperations,
         SupportsMetadataColumns,
-        TruncatableTable,
         ReportsSinkMetrics,
         AnalyzableTable,
         PartitionedTable,
@@ -219,12 +217,6 @@ public class TikvTable
   @Override
   public Constraint[] constraints() {
     return StoredConstraint.all(schema);
-  }
-
-  @Override
-  public boolean truncateTable() {
-    change(new SchemaChange.Truncate());
-    return true;
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
 import io.arrowraft.spark.extensions.workarounds.RecursionRule;
 import io.arrowraft.spark.extensions.workarounds.ShowViewsRule;
 import io.arrowraft.spark.extensions.workarounds.TableCreationRule;
+import io.arrowraft.spark.extensions.workarounds.TruncateRule;
 import io.arrowraft.spark.extensions.write.OmittedColumnsCheck;
 import java.util.stream.Stream;
 import org.apache.spark.sql.ExperimentalMethods;
@@ -53,6 +54,7 @@ public final class FinalRules {
       add(methods, new ExpiredCacheRule());
       add(methods, new TargetReadsRule());
       add(methods, new TableCreationRule());
+      add(methods, new TruncateRule());
       add(methods, new ShowViewsRule());
       add(methods, new PushDownRule());
       add(methods, new VariantExtractionRule());
@@ -64,7 +66,9 @@ public final class FinalRules {
   }
 
   private static boolean isConnectorTable(Table table) {
-    return table instanceof TikvTable || table instanceof StagedTikvTable;
+    return table instanceof TikvTable
+        || table instanceof StagedTikvTable
+        || table instanceof TruncateRule.Target;
   }
 
   private static void add(ExperimentalMethods methods, SparkStrategy strategy) {

@@ -54,8 +54,8 @@ public final class GroupFilterRule extends Rule<LogicalPlan> {
 
   /**
    * Replaces a condition that is non-deterministic or has a subquery with FALSE. This is safe
-   * because Spark uses the write's copy of the condition only to turn a DELETE whose condition is
-   * TRUE into a truncate.
+   * because Spark uses the write's copy of the condition only for optimizations that the connector
+   * does not support.
    */
   private static Expression simplified(Expression condition) {
     return condition.deterministic() && !SubqueryExpression.hasSubquery(condition)

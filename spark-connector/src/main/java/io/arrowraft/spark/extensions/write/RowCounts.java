@@ -89,12 +89,8 @@ public final class RowCounts extends LogicalPlan implements Command {
           command.output, Trees.seq(List.of(RowFactory.create(counts))));
     }
 
-    /** Returns nulls if the optimizer has turned a {@code DELETE} into a {@code TRUNCATE}. */
     private static Object[] counts(SparkPlan write) {
       Map<String, SQLMetric> metrics = CollectionConverters.asJava(write.metrics());
-      if (!metrics.containsKey(WriteMetrics.ROWS)) {
-        return new Object[0];
-      }
       long inserted =
           metrics.getOrDefault(WriteMetrics.INSERTED, metrics.get(WriteMetrics.ROWS)).value();
       long updated =

@@ -9,8 +9,6 @@ import io.arrowraft.spark.catalog.ddl.StreamTables;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import java.util.List;
 import java.util.Map;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.analysis.V2TableReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
@@ -39,15 +37,10 @@ class SparkBugsTest extends RuleTestBase {
   }
 
   @Test
-  void unconditionalDeleteFailsOnCachedTable() {
-    assertThat(plan("DELETE FROM plain.t").sparkPlan()).isNotNull();
-    Dataset<Row> cached = session.table("plain.t").cache();
-    try {
-      assertStillFails(DeleteAllRule.class, () -> plan("DELETE FROM plain.t").sparkPlan())
-          .hasMessageContaining("Unexpected table relation");
-    } finally {
-      cached.unpersist();
-    }
+  void unconditionalDeleteTruncates() {
+    assertThat(plan("DELETE FROM plain.t").sparkPlan().nodeName())
+        .as(fixed(TruncateRule.class))
+        .isEqualTo("TruncateTable");
   }
 
   /** Reproduces SPARK-56729. */

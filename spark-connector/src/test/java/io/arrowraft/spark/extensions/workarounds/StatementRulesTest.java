@@ -30,8 +30,8 @@ class StatementRulesTest extends RuleTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"rand() < 0.5", "EXISTS (SELECT 1 FROM lines)"})
-  void deleteWithNondeterministicOrSubqueryConditionIsNotPlannedAsTruncate(String condition) {
+  @ValueSource(strings = {"true", "id IS NOT NULL", "rand() < 0.5", "EXISTS (SELECT 1 FROM lines)"})
+  void deleteIsNeverPlannedAsTruncate(String condition) {
     assertThat(plan("DELETE FROM customers WHERE " + condition).optimizedPlan())
         .isInstanceOf(WriteDelta.class);
   }
