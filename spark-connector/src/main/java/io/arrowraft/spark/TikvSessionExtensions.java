@@ -12,6 +12,7 @@ import io.arrowraft.spark.extensions.workarounds.CharPaddingRule;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
 import io.arrowraft.spark.extensions.workarounds.GroupFilterRule;
 import io.arrowraft.spark.extensions.workarounds.MergeValuesRule;
+import io.arrowraft.spark.extensions.workarounds.MetadataColumnRules;
 import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
 import io.arrowraft.spark.extensions.workarounds.NotNullWritesRule;
 import io.arrowraft.spark.extensions.workarounds.RelationOptionsRule;
@@ -54,10 +55,12 @@ public final class TikvSessionExtensions
     extensions.injectResolutionRule(session -> new ChangeFeedOptionRule());
     extensions.injectResolutionRule(session -> new PlanTargetRule());
     extensions.injectResolutionRule(session -> new StreamLengthsRule());
+    extensions.injectResolutionRule(session -> new MetadataColumnRules.Hide());
     extensions.injectCheckRule(StreamResumeCheck::new);
     // Post-hoc resolution rules run after Spark has rewritten UPDATE, DELETE and MERGE, and before
     // it validates the rewritten plan.
     extensions.injectPostHocResolutionRule(session -> new RestoreTargetRule());
+    extensions.injectPostHocResolutionRule(session -> new MetadataColumnRules.Supply());
     extensions.injectPostHocResolutionRule(session -> new GroupFilterRule());
     extensions.injectPostHocResolutionRule(session -> new MergeValuesRule());
     extensions.injectPostHocResolutionRule(session -> new RowCounts.Request());

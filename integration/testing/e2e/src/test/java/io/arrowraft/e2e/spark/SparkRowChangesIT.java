@@ -22,6 +22,7 @@ import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -377,5 +378,55 @@ class SparkRowChangesIT extends GuestTableTestBase {
             .orElseThrow()
             .accumulatorId();
     return Long.parseLong(store.executionMetrics(last.executionId()).apply(id));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$t", "$x WHERE id IS NOT NULL", "$t WHERE 1 = 1"})
+  void deleteOfAllRowsIsRecordedAsChanges(String rows) {
+    long before = client.await(client.timestamp()).value();
+    assertThat(texts("DELETE FROM " + rows)).containsExactly("4");
+    assertGuests();
+    assertThat(texts("SELECT _change_type FROM $t CHANGES FROM VERSION " + before))
+        .containsExactly("delete", "delete", "delete", "delete");
+  }
+
+  /** Spark resolves a statement in more passes if it has to add casts. */
+  @ParameterizedTest
+  @CsvSource({"$t, id, 0", "$t, id, 0L", "$x, '', 0", "$t, '', 0L"})
+  void statementsReadMetadataColumnsOfTheirTarget(String catalog, String key, String zero) {
+    String table = catalog + "_meta";
+    sql(
+        "CREATE TABLE %s (id BIGINT, n BIGINT) TBLPROPERTIES ('primary-key' = '%s')"
+            .formatted(table, key));
+    sql("INSERT INTO " + table + " VALUES (1, 0), (2, 0), (3, 0), (4, 0), (5, 0)");
+    String ts = texts("SELECT max(_commit_ts) FROM " + table).get(0);
+    String isOld = "t._commit_ts > %s AND t._commit_ts <= %s".formatted(zero, ts);
+    String hasRowId = key.isEmpty() ? " AND t._row_id IS NOT NULL" : "";
+    String merge = "MERGE INTO " + table + " t USING ";
+
+    sql(
+        merge
+            + "(SELECT * FROM VALUES (1L), (6L) v(id)) s ON t.id = s.id WHEN MATCHED AND "
+            + isOld
+            + hasRowId
+            + " THEN UPDATE SET n = t._commit_ts WHEN NOT MATCHED THEN INSERT (id, n) VALUES (s.id, 6L)"
+            + " WHEN NOT MATCHED BY SOURCE AND t.id = 2L AND _region_id > "
+            + zero
+            + " THEN DELETE");
+    sql(
+        merge
+            + "(SELECT * FROM VALUES (3L, 3L), (6L, -6L), (7L, 7L) v(id, n)) s ON t.id = s.id AND ("
+            + isOld
+            + " OR s.id = 6L) WHEN NOT MATCHED THEN INSERT *");
+    sql(
+        merge
+            + table
+            + " s ON t.id = s.id AND t.id = 3L AND t._commit_ts = s._commit_ts"
+            + " WHEN MATCHED THEN UPDATE SET n = (SELECT count(*) FROM range(3) r WHERE r.id < t._commit_ts)");
+    sql("UPDATE " + table + " t SET n = _commit_ts WHERE id IN (4L, 6L) AND " + isOld);
+    sql("DELETE FROM " + table + " t WHERE " + isOld + hasRowId);
+
+    assertThat(texts("TABLE " + table))
+        .containsExactlyInAnyOrder("1 " + ts, "3 3", "4 " + ts, "6 6", "7 7");
   }
 }
