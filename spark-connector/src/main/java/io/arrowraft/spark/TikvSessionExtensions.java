@@ -10,6 +10,7 @@ import io.arrowraft.spark.extensions.StreamResumeCheck;
 import io.arrowraft.spark.extensions.StreamStartRule;
 import io.arrowraft.spark.extensions.workarounds.CharPaddingRule;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
+import io.arrowraft.spark.extensions.workarounds.FieldLengthsRule;
 import io.arrowraft.spark.extensions.workarounds.GroupFilterRule;
 import io.arrowraft.spark.extensions.workarounds.MergeValuesRule;
 import io.arrowraft.spark.extensions.workarounds.MetadataColumnRules;
@@ -49,6 +50,7 @@ public final class TikvSessionExtensions
     extensions.injectHintResolutionRule(RelationOptionsRule::new);
     extensions.injectHintResolutionRule(session -> new TimeTravelRelationsRule());
     extensions.injectHintResolutionRule(session -> new StreamStartRule());
+    extensions.injectHintResolutionRule(FieldLengthsRule::new);
     extensions.injectHintResolutionRule(DeferTargetRule::new);
     extensions.injectHintResolutionRule(MergeStarRules.Defer::new);
     extensions.injectResolutionRule(session -> new MergeStarRules.Expand());

@@ -12,6 +12,7 @@ import io.arrowraft.spark.extensions.optimizer.JoinKeysRule;
 import io.arrowraft.spark.extensions.optimizer.NestedPruningRule;
 import io.arrowraft.spark.extensions.optimizer.PushDownRule;
 import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
+import io.arrowraft.spark.extensions.workarounds.FieldLengthsRule;
 import io.arrowraft.spark.extensions.workarounds.RecursionRule;
 import io.arrowraft.spark.extensions.workarounds.ShowViewsRule;
 import io.arrowraft.spark.extensions.workarounds.TableCreationRule;
@@ -55,6 +56,7 @@ public final class FinalRules {
       add(methods, new TargetReadsRule());
       add(methods, new TableCreationRule());
       add(methods, new TruncateRule());
+      add(methods, new FieldLengthsRule.Check());
       add(methods, new ShowViewsRule());
       add(methods, new PushDownRule());
       add(methods, new VariantExtractionRule());

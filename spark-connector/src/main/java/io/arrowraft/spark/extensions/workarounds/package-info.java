@@ -9,16 +9,16 @@
  * <p>The rules by area:
  *
  * <ul>
- *   <li>{@code GroupFilterRule}, {@code MergeValuesRule} and {@code DeleteAllRule}: {@code UPDATE},
- *       {@code DELETE} and {@code MERGE}.
+ *   <li>{@code GroupFilterRule}, {@code MergeValuesRule}, {@code MetadataColumnRules} and {@code
+ *       TruncateRule}: {@code UPDATE}, {@code DELETE} and {@code MERGE}.
  *   <li>{@code MistranslationRule}, {@code NotNullWritesRule} and {@code CharPaddingRule}:
  *       pushdown.
  *   <li>{@code RelationOptionsRule} and {@code PastRelationsRule}: table resolution.
  *   <li>{@code TableCreationRule}: table creation through the Dataset API.
  *   <li>{@code ConstraintDdlRule} and {@code ShowCreateTableRule}: defaults, constraints and
  *       generated columns.
- *   <li>{@code StreamLengthsRule} and {@code WrittenLengthsRule}: streams and copies of tables with
- *       CHAR or VARCHAR columns.
+ *   <li>{@code StreamLengthsRule}, {@code WrittenLengthsRule} and {@code FieldLengthsRule}:
+ *       streams, copies and alterations of tables with CHAR or VARCHAR columns.
  *   <li>{@code RecursionRule}: recursive queries.
  * </ul>
  *

@@ -277,4 +277,15 @@ class SparkNestedWritesIT extends StreamingTestBase {
         .hasMessageContaining("s.a must not be NULL");
     assertThat(rows(table)).isEmpty();
   }
+
+  @Test
+  void altersTheLengthsOfFields() {
+    sql("CREATE TABLE $t (s STRUCT<a: VARCHAR(1), b: VARCHAR(1)>, m MAP<INT, ARRAY<VARCHAR(1)>>)");
+    sql("ALTER TABLE $t ALTER COLUMN s.a TYPE STRING, m.value.element TYPE STRING");
+    assertThat(texts(sql("DESCRIBE $t")))
+        .anyMatch(row -> row.contains("struct<a:string,b:varchar(1)>"));
+    sql("ALTER TABLE $t ALTER COLUMN s.B TYPE VARCHAR(2)");
+    sql("INSERT INTO $t VALUES (('long', 'xy'), map(1, array('long')))");
+    assertThat(json("TABLE $t")).containsExactly("{s:{a:long,b:xy},m:{1:[long]}}");
+  }
 }
