@@ -83,6 +83,14 @@ public final class StagedTikvTable implements StagedTable, SupportsWrite {
     return ClusterFailures.translated(() -> definition.toSchema(1));
   }
 
+  public TikvCluster cluster() {
+    return cluster;
+  }
+
+  public TableName tableName() {
+    return name;
+  }
+
   @Override
   public String name() {
     return name.toString();

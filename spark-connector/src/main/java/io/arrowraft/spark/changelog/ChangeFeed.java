@@ -1,6 +1,7 @@
 package io.arrowraft.spark.changelog;
 
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.table.TableSchema;
 import java.util.Optional;
 import org.apache.spark.sql.connector.catalog.Table;
 import scala.Product;
@@ -8,6 +9,8 @@ import scala.Product;
 /** Lets rules recognize a {@link TikvChangelog} without loading classes that Spark 4.1 lacks. */
 public interface ChangeFeed {
   TikvCluster cluster();
+
+  TableSchema schema();
 
   /** Returns the feed that Spark's {@code ChangelogTable} wraps, or empty for any other table. */
   static Optional<ChangeFeed> of(Table table) {

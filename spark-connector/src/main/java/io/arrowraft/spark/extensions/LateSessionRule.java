@@ -31,7 +31,7 @@ final class LateSessionRule extends Rule<LogicalPlan> {
       QueryTimestamp timestamp = scan.timestamp();
       if (!timestamp.isUserSpecified()) {
         first.stream()
-            .filter(each -> each.cluster().address().equals(timestamp.cluster().address()))
+            .filter(each -> each.cluster().isSameAs(timestamp.cluster()))
             .findFirst()
             .ifPresentOrElse(each -> share(scan, each), () -> first.add(timestamp));
       }

@@ -31,11 +31,13 @@ import scala.runtime.BoxedUnit;
  * Assigns one read timestamp per cluster to all relations of a plan, including those in subqueries
  * and the target of a write. A plan that was stamped for an earlier query, such as a cached plan
  * that Spark refreshes, gets a new timestamp.
+ *
+ * <p>The reads of a table that the plan writes bypass Spark's cache, which has an older timestamp.
  */
 public final class ReadTimestampRule extends Rule<LogicalPlan> implements ExtensionsMarker {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    Stamp stamp = new Stamp();
+    Stamp stamp = new Stamp(new WrittenTables(plan));
     plan.foreach(
         node -> {
           writeTimestampOf(node).ifPresent(stamp.timestamps::add);
@@ -82,6 +84,12 @@ public final class ReadTimestampRule extends Rule<LogicalPlan> implements Extens
     /** One timestamp per cluster; usually there is only one. */
     private final List<QueryTimestamp> timestamps = new ArrayList<>();
 
+    private final WrittenTables written;
+
+    Stamp(WrittenTables written) {
+      this.written = written;
+    }
+
     @Override
     public boolean isDefinedAt(LogicalPlan plan) {
       return isOf(ClusterTable.class, plan)
@@ -118,7 +126,7 @@ public final class ReadTimestampRule extends Rule<LogicalPlan> implements Extens
           relation.output(),
           relation.catalog(),
           storedIdentifier(relation),
-          new StampedOptions(relation.options(), timestampOf(cluster)),
+          new StampedOptions(relation.options(), timestampOf(cluster), written.areReadBy(relation)),
           relation.timeTravelSpec());
     }
 
@@ -154,6 +162,11 @@ public final class ReadTimestampRule extends Rule<LogicalPlan> implements Extens
         }
       }
       QueryTimestamp timestamp = QueryTimestamp.fresh(cluster);
+      // Another address may lead to the same cluster.
+      timestamps.stream()
+          .filter(known -> known.cluster().isSameAs(cluster))
+          .findFirst()
+          .ifPresent(timestamp::share);
       timestamps.add(timestamp);
       return timestamp;
     }

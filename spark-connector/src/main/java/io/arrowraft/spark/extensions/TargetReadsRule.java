@@ -1,61 +1,67 @@
 package io.arrowraft.spark.extensions;
 
+import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.write.TargetReads;
-import java.util.stream.Stream;
-import org.apache.spark.sql.catalyst.plans.QueryPlan;
+import java.util.List;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.rules.Rule;
-import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
 import org.apache.spark.sql.execution.columnar.InMemoryRelation;
-import org.apache.spark.sql.execution.columnar.InMemoryTableScanExec;
-import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
-import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.execution.datasources.v2.WriteToDataSourceV2;
+import org.apache.spark.sql.execution.streaming.sources.MicroBatchWrite;
 import scala.Option;
 
 /**
- * Passes all scans of a write statement to its write, so that an overwrite can detect concurrent
- * writes that it would lose. Scans in subqueries and in cached plans are included. Leaves the plan
- * unchanged. Must run before any rule that replaces a scan by its result.
+ * Passes all scans of a write statement, including those in subqueries, to its {@link TargetReads}.
+ * Leaves the plan unchanged. Must run before any rule that replaces a scan by its result.
+ *
+ * <p>It also rejects a statement that reads its target from Spark's cache. That is possible only in
+ * a session without {@link ReadTimestampRule}.
  */
 final class TargetReadsRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    for (V2WriteCommand command : Trees.nodes(plan, V2WriteCommand.class)) {
-      if (Trees.field((LogicalPlan) command, "write").orElse(null) instanceof Option<?> write
-          && write.isDefined()
-          && write.get() instanceof TargetReads.Holder holder) {
-        // Search the whole plan, because the definitions of a WITH clause may be outside the
-        // command.
-        scans(plan).forEach(holder.targetReads()::add);
+    WrittenTables written = new WrittenTables(plan);
+    if (written.isEmpty()) {
+      return plan;
+    }
+    // Search the whole plan, because the definitions of a WITH clause may be outside the command.
+    List<LogicalPlan> nodes = Trees.nodesWithSubqueries(plan, LogicalPlan.class);
+    for (LogicalPlan node : nodes) {
+      if (node instanceof InMemoryRelation cache) {
+        requireOtherTables(cache, written);
+      } else if (writeOf(node) instanceof TargetReads.Holder holder) {
+        nodes.forEach(each -> Trees.scanOf(each).ifPresent(holder.targetReads()::add));
       }
     }
     return plan;
   }
 
-  private static Stream<TikvScan> scans(QueryPlan<?> plan) {
-    Object scan =
-        plan instanceof DataSourceV2ScanRelation relation
-            ? relation.scan()
-            : plan instanceof BatchScanExec exec ? exec.scan() : null;
-    return scan instanceof TikvScan ours
-        ? Stream.of(ours)
-        : inputs(plan).flatMap(TargetReadsRule::scans);
+  /** Returns the data source's write that a node runs, or null if there is none. */
+  @SuppressWarnings("deprecation") // Spark still plans micro-batches as WriteToDataSourceV2
+  private static Object writeOf(LogicalPlan node) {
+    if (node instanceof WriteToDataSourceV2 stream
+        && stream.batchWrite() instanceof MicroBatchWrite batch) {
+      return batch.writeSupport();
+    }
+    return node instanceof V2WriteCommand
+            && Trees.field(node, "write").orElse(null) instanceof Option<?> write
+            && write.isDefined()
+        ? write.get()
+        : null;
   }
 
-  private static Stream<? extends QueryPlan<?>> inputs(QueryPlan<?> plan) {
-    if (plan instanceof InMemoryRelation cache) {
-      return Stream.of(cache.cachedPlan());
+  private static void requireOtherTables(InMemoryRelation cache, WrittenTables written) {
+    for (DataSourceV2Relation relation :
+        Trees.nodesWithSubqueries(cache.cacheBuilder().logicalPlan(), DataSourceV2Relation.class)) {
+      if (written.areReadBy(relation)) {
+        throw TikvException.of(
+            TikvException.Code.CONFLICT,
+            "The statement would read its own target from a cache of %s, which may be stale. Nothing was changed. Uncache that data, or pass the connector's jar with --jars, so that writes bypass such caches."
+                .formatted(relation.table().name()));
+      }
     }
-    if (plan instanceof InMemoryTableScanExec cacheScan) {
-      return Stream.of(cacheScan.relation());
-    }
-    if (plan instanceof AdaptiveSparkPlanExec adaptive) {
-      return Stream.of(adaptive.inputPlan());
-    }
-    return Stream.concat(
-        Trees.list(plan.children()).stream(), Trees.list(plan.subqueries()).stream());
   }
 }

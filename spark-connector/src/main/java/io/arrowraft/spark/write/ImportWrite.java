@@ -78,7 +78,7 @@ public final class ImportWrite
     this.forFewRows = forFewRows;
     this.replaceWhere = ReplaceWhere.of(table, options);
     this.targetReads =
-        new TargetReads(cluster, table.tableName(), options.hold());
+        new TargetReads(cluster, table.tableName(), options.hold(), Optional.empty());
   }
 
   /**

@@ -1,10 +1,8 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.HoldTimes;
 import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.write.transaction.TableRead;
@@ -25,53 +23,55 @@ public final class TargetReads {
   private final TikvCluster cluster;
   private final TableName target;
   private final HoldTimes hold;
-  private Optional<TikvScan> oldest = Optional.empty();
 
-  TargetReads(TikvCluster cluster, TableName target, HoldTimes hold) {
+  /** The timestamp at which the write starts its transaction; empty for an import. */
+  private final Optional<QueryTimestamp> start;
+
+  /** Any of the scans, which all have the same timestamp. */
+  private Optional<TikvScan> read = Optional.empty();
+
+  TargetReads(
+      TikvCluster cluster, TableName target, HoldTimes hold, Optional<QueryTimestamp> start) {
     this.cluster = cluster;
     this.target = target;
     this.hold = hold;
+    this.start = start;
   }
 
   static TargetReads of(WriteTarget target) {
-    return new TargetReads(target.cluster(), target.schema().tableName(), target.options().hold());
+    return new TargetReads(
+        target.cluster(),
+        target.schema().tableName(),
+        target.options().hold(),
+        Optional.of(target.statement().timestamp()));
   }
 
   /**
-   * Records a scan of the target. Time travel scans are ignored, because restoring an old version
-   * is meant to discard later writes.
+   * Records a scan of the target, and makes the transaction start at its timestamp, so that a
+   * concurrent write to one of the written rows is a conflict. Time travel scans are ignored,
+   * because restoring an old version is meant to discard later writes.
    */
   public void add(TikvScan scan) {
     QueryTimestamp timestamp = scan.timestamp();
     if (!timestamp.isUserSpecified()
         && scan.schema().tableName().equals(target)
-        && timestamp.cluster().isSameAs(cluster)
-        && oldest
-            .map(known -> Timestamps.isAfter(known.timestamp().value(), timestamp.value()))
-            .orElse(true)) {
-      oldest = Optional.of(scan);
+        && timestamp.cluster().isSameAs(cluster)) {
+      read = Optional.of(scan);
+      start.ifPresent(own -> own.share(timestamp));
     }
   }
 
   /**
-   * Returns the oldest read, and protects the versions written since from garbage collection until
-   * the statement ends. Empty if the statement does not read its target.
+   * Returns the read, and protects the versions written since from garbage collection until the
+   * statement ends. Empty if the statement does not read its target.
    */
   Optional<TableRead> pin() {
-    return oldest.map(this::pin);
+    return read.map(this::pin);
   }
 
   private TableRead pin(TikvScan scan) {
-    long timestamp = scan.timestamp().value();
-    if (!cluster.isRetained(timestamp)) {
-      throw TikvException.of(
-          TikvException.Code.CONFLICT,
-          ("Table %s was not overwritten: the statement reads its cached rows of timestamp %s,"
-                  + " which is too old to check for later writes. Run REFRESH TABLE first.")
-              .formatted(target, Timestamps.describe(timestamp)));
-    }
     RunningQueries.of(SparkSession.active().sparkContext())
         .onTasksPlanned(new RunningQueries.Read(cluster, scan.timestamp(), hold));
-    return new TableRead(target, scan.schema().tableId(), timestamp);
+    return new TableRead(target, scan.schema().tableId(), scan.timestamp().value());
   }
 }

@@ -72,11 +72,6 @@ final class TikvBatchWrite implements DeltaBatchWrite {
     target = isDelta ? target : target.merged();
     long timestamp = target.start(isDelta);
     TableSchema table = target.schema();
-    if (kind instanceof WriteKind.Upsert
-        && timestamp != target.statement().timestamp().value()
-        && target.options().mergeSchema()) {
-      targetReads.pin().ifPresent(read -> requireUnchanged(read, timestamp));
-    }
     int writeSets = planWriteSets(info, timestamp);
     Optional<RowTransaction> begun =
         IdempotentWrite.of(target.cluster(), table.tableName(), target.options())
@@ -88,10 +83,11 @@ final class TikvBatchWrite implements DeltaBatchWrite {
 
   /** Prevents lost updates if the transaction begins later than the statement read its table. */
   private void requireUnchanged(TableRead read, long timestamp) {
-    if (target
-        .cluster()
-        .history()
-        .hasChanges(TableKeys.tableRange(read.tableId()), read.timestamp(), timestamp)) {
+    if (read.timestamp() != timestamp
+        && target
+            .cluster()
+            .history()
+            .hasChanges(TableKeys.tableRange(read.tableId()), read.timestamp(), timestamp)) {
       throw read.conflict();
     }
   }
@@ -106,6 +102,9 @@ final class TikvBatchWrite implements DeltaBatchWrite {
   /** Returns the number of write sets that the transaction needs. */
   int planWriteSets(PhysicalWriteInfo info, long timestamp) {
     int tasks = Math.max(1, info.numPartitions());
+    if (kind instanceof WriteKind.Upsert) {
+      targetReads.pin().ifPresent(read -> requireUnchanged(read, timestamp));
+    }
     if (kind instanceof WriteKind.Overwrite overwrite) {
       replaced =
           Optional.of(ReplacedRows.of(target, overwrite, timestamp, tasks, targetReads.pin()));

@@ -23,7 +23,7 @@ import org.apache.spark.sql.types.StructType;
  * rows, so that a replay after a crash is detected and writes nothing; see {@link StreamBatch} for
  * the rules. Confined to the stream's thread.
  */
-final class TikvStreamingWrite implements StreamingWrite {
+final class TikvStreamingWrite implements StreamingWrite, TargetReads.Holder {
   /** The local property of a stream's thread that contains the micro-batch number. */
   private static final String BATCH_ID = "streaming.sql.batchId";
 
@@ -70,6 +70,11 @@ final class TikvStreamingWrite implements StreamingWrite {
     return TikvException.of(
         TikvException.Code.UNSUPPORTED,
         "Streaming writes require micro-batch execution. Use a trigger other than Continuous.");
+  }
+
+  @Override
+  public TargetReads targetReads() {
+    return batch.targetReads();
   }
 
   @Override

@@ -45,6 +45,13 @@ public final class Trees {
         .toList();
   }
 
+  /** Returns the nodes of the given class in a plan and in its subqueries. */
+  public static <T> List<T> nodesWithSubqueries(LogicalPlan plan, Class<T> kind) {
+    return Stream.concat(Stream.of(plan), list(plan.subqueriesAll()).stream())
+        .flatMap(tree -> nodes(tree, kind).stream())
+        .toList();
+  }
+
   /** Returns the index of the first semantically equal expression in the list, or -1. */
   public static int indexOf(Expression wanted, List<? extends Expression> all) {
     return all.stream().map(wanted::semanticEquals).toList().indexOf(true);

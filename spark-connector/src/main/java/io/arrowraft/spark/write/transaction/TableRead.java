@@ -4,14 +4,13 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.table.TableName;
 
-/** The snapshot at which an overwrite has read the table that it replaces. */
+/** The snapshot at which a statement has read the table that it writes. */
 public record TableRead(TableName table, long tableId, long timestamp) {
-  /** Returns the error for an overwrite that would discard a change made after this snapshot. */
+  /** Returns the error for a write that would discard a change made after this snapshot. */
   public RuntimeException conflict() {
     return TikvException.of(
         TikvException.Code.CONFLICT,
-        ("Table %s was not overwritten: it was modified after the statement read it at timestamp"
-                + " %s. Run the statement again; if it reads cached data, run REFRESH TABLE first.")
+        "Table %s was modified after the statement read it at timestamp %s. Nothing was changed. Run the statement again."
             .formatted(table, Timestamps.describe(timestamp)));
   }
 }

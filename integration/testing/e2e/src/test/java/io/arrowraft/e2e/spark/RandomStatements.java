@@ -22,7 +22,20 @@ final class RandomStatements {
   private static final List<String> SOURCE = List.of("s");
   private static final List<String> BOTH = List.of("t", "s");
 
-  record Statement(String sql, Outcome outcome) {}
+  /**
+   * A statement.
+   *
+   * @param queries the queries in the statement that can run on their own
+   */
+  record Statement(String sql, Outcome outcome, List<String> queries) {
+    Statement(String sql, Outcome outcome) {
+      this(sql, outcome, List.of());
+    }
+  }
+
+  /** A write of another client, which removes a row, adds one, or replaces one. */
+  record ClientWrite(
+      Optional<List<Integer>> removed, Optional<List<Integer>> added, ModelTable table) {}
 
   /** A query and its result. */
   private record Source(String sql, List<List<Integer>> rows) {}
@@ -46,6 +59,7 @@ final class RandomStatements {
   private final RandomTerms terms;
   private final ModelTable table;
   private final Scope before;
+  private final List<String> queries = new ArrayList<>();
 
   private RandomStatements(RandomGenerator random, ModelTable table) {
     this.random = random;
@@ -59,9 +73,31 @@ final class RandomStatements {
     RandomStatements statements = new RandomStatements(random, table);
     int kind = table.rows().size() < 4 ? 0 : random.nextInt(12);
     while (true) {
+      statements.queries.clear();
       Statement statement = statements.ofKind(kind);
       if (!statement.outcome().table().equals(table) || random.nextInt(20) == 0) {
-        return statement;
+        return new Statement(statement.sql(), statement.outcome(), statements.queries);
+      }
+    }
+  }
+
+  /** Returns a valid write of the Java client, which cannot remove rows without a primary key. */
+  static ClientWrite nextOfClient(RandomGenerator random, ModelTable table) {
+    RandomStatements statements = new RandomStatements(random, table);
+    while (true) {
+      List<List<Integer>> rows = new ArrayList<>(table.rows());
+      Optional<List<Integer>> removed =
+          table.key().isEmpty() || rows.isEmpty() || random.nextInt(3) == 0
+              ? Optional.empty()
+              : Optional.of(rows.remove(random.nextInt(rows.size())));
+      Optional<List<Integer>> added =
+          removed.isPresent() && random.nextBoolean()
+              ? Optional.empty()
+              : Optional.of(statements.values().rows().get(0));
+      added.ifPresent(rows::add);
+      Outcome outcome = table.with(rows);
+      if (outcome.errors().isEmpty()) {
+        return new ClientWrite(removed, added, outcome.table());
       }
     }
   }
@@ -102,10 +138,13 @@ final class RandomStatements {
                 i -> random.nextBoolean() ? RandomTerms.column("a", i) : terms.value(alias, true))
             .toList();
     Term<Boolean> filter = terms.condition(alias, true);
-    return new Source(
+    String query =
         "SELECT %s AS id, %s AS u, %s AS v FROM $t a WHERE %s"
             .formatted(
-                columns.get(0).sql(), columns.get(1).sql(), columns.get(2).sql(), filter.sql()),
+                columns.get(0).sql(), columns.get(1).sql(), columns.get(2).sql(), filter.sql());
+    queries.add(query);
+    return new Source(
+        query,
         table.rows().stream()
             .map(row -> before.with("a", row))
             .filter(filter::holds)
@@ -189,6 +228,9 @@ final class RandomStatements {
   }
 
   private Statement delete() {
+    if (random.nextInt(10) == 0) {
+      return new Statement("DELETE FROM $t", table.with(List.of()));
+    }
     Term<Boolean> filter = terms.condition(TARGET, true);
     return new Statement(
         "DELETE FROM $t t WHERE " + filter.sql(), table.with(rowsWithout(filter).toList()));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,15 +11,44 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how cached data interacts with statements that modify its tables. */
 class SparkCachesIT extends GuestTableTestBase {
+  /** After the cache is filled, another client moves guest 1, removes 2 and adds 5. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          TABLE $t | UPDATE $t SET seat = seat + 1 WHERE id = 1 | 1 16, 3 30, 4 40, 5 50
+          TABLE $t | MERGE INTO $t t USING (SELECT 2 id, 22 seat) s ON t.id = s.id WHEN NOT MATCHED THEN INSERT (id, seat) VALUES (s.id, s.seat) | 1 15, 2 22, 3 30, 4 40, 5 50
+          TABLE $t | DELETE FROM $t WHERE id NOT IN (SELECT max(id) FROM $t GROUP BY city) | 1 15, 4 40, 5 50
+          TABLE $t | WITH s AS (TABLE $t) INSERT INTO $t WITH (upsert = true) SELECT id, seat + 1, city FROM s | 1 16, 3 31, 4 41, 5 51
+          TABLE $x | INSERT INTO $t SELECT id + 5, seat + 1, city FROM $x WHERE id < 3 | 1 15, 3 30, 4 40, 5 50, 6 16
+          SELECT max(id) m FROM $t | INSERT OVERWRITE $t WITH (import = false) SELECT m, 0, '' FROM (SELECT max(id) m FROM $t) | 5 0
+          SELECT max(id) m FROM $t | UPDATE $t SET seat = (SELECT m FROM stale) WHERE id = 3 | 1 15, 3 5, 4 40, 5 50
+          SELECT (SELECT max(id) FROM $t) m | DELETE FROM $t WHERE id IN (TABLE stale) | 1 15, 3 30, 4 40
+          """)
+  void writeDoesNotReadItsTargetFromCache(String cached, String statement, String expected) {
+    sql("CACHE TABLE stale AS " + cached);
+    try {
+      client.await(guests.autoCommit().upsert(guests.row(1L, 15L, "Oslo")));
+      client.await(guests.autoCommit().delete(2L));
+      client.await(guests.autoCommit().upsert(guests.row(5L, 50L, "Gent")));
+
+      sql(statement);
+    } finally {
+      spark().catalog().clearCache();
+      sql("DROP VIEW stale");
+    }
+    assertThat(texts("SELECT id, seat FROM $t")).containsExactlyInAnyOrder(expected.split(", "));
+  }
+
   @Test
-  @Tag("nightly")
-  void updateDoesNotReadCachedRows() {
-    Dataset<Row> cached = spark().table("c." + name).cache();
-    assertThat(cached.collectAsList()).hasSize(4);
-    client.await(guests.autoCommit().upsert(guests.row(1L, 15L, "Oslo")));
-    sql("UPDATE $t SET seat = seat + 1 WHERE id = 1");
-    assertGuests("1 16 Oslo", "2 20 Oslo", "3 30 Roma", "4 40 Roma");
-    cached.unpersist();
+  void writeReadsOtherTablesFromCache() {
+    sql("CREATE TABLE $t_copy (id BIGINT)");
+    sql("CACHE TABLE $t");
+    client.await(guests.autoCommit().delete(2L));
+    sql("INSERT INTO $t_copy SELECT id FROM $t");
+    spark().catalog().clearCache();
+    assertThat(texts("TABLE $t_copy")).hasSize(4);
   }
 
   /**

@@ -134,8 +134,9 @@ class SparkOverwritesIT extends ConcurrentCasesTestBase {
         test("a concurrent DELETE conflicts", this::conflictsWithDelete),
         test("a concurrent TRUNCATE conflicts", this::conflictsWithTruncate),
         test("a concurrent DROP TABLE is not undone", this::conflictsWithDrop),
-        test("stale cached rows conflict until they are refreshed", this::conflictsWithStaleCache),
-        test("a filter does not bring back a deleted row", this::conflictsWithStaleCacheByFilter),
+        test("an overwrite bypasses a stale cache", this::bypassesStaleCache),
+        test("a filter does not bring back a deleted row", this::bypassesStaleCacheByFilter),
+        test("REPLACE TABLE bypasses a stale cache", this::replaceBypassesStaleCache),
         test("a write outside the filter does not conflict", this::allowsWriteOutsideFilter),
         test("time travel restores an earlier version", this::allowsTimeTravel),
         test("an empty dynamic overwrite empties the table", this::emptyDynamicOverwrite),
@@ -186,21 +187,29 @@ class SparkOverwritesIT extends ConcurrentCasesTestBase {
     assertThat(spark().catalog().tableExists(t.inSpark)).isFalse();
   }
 
-  private void conflictsWithStaleCache(Target t) throws Exception {
+  private void bypassesStaleCache(Target t) throws Exception {
     Dataset<Row> cached = t.run("SELECT id, v + 1 AS v FROM $t").cache();
     assertThat(cached.count()).isEqualTo(2);
     t.put(3, 30);
-    t.assertConflict(
-        () -> cached.writeTo(t.inSpark).overwrite(expr("true")), "1 10", "2 20", "3 30");
-    t.run("REFRESH TABLE $t");
     cached.writeTo(t.inSpark).overwrite(expr("true"));
     t.assertHas("1 11", "2 21", "3 31");
   }
 
-  private void conflictsWithStaleCacheByFilter(Target t) {
+  private void bypassesStaleCacheByFilter(Target t) {
     t.run("CACHE TABLE $t");
     client.await(t.rows.autoCommit().delete(2L));
-    t.assertConflict(() -> t.run("INSERT INTO $t REPLACE WHERE id > 0 TABLE $t"), "1 10");
+    t.run("INSERT INTO $t REPLACE WHERE id > 0 TABLE $t");
+    t.assertHas("1 10");
+  }
+
+  /** Spark itself drops only the caches that use the name of the replaced table. */
+  private void replaceBypassesStaleCache(Target t) {
+    Dataset<Row> cached = t.run("SELECT id, v + 1 AS v FROM $x").cache();
+    assertThat(cached.count()).isEqualTo(2);
+    t.put(3, 30);
+    cached.write().mode("overwrite").saveAsTable(t.inSpark);
+    cached.unpersist();
+    t.assertHas("1 11", "2 21", "3 31");
   }
 
   private void allowsWriteOutsideFilter(Target t) {

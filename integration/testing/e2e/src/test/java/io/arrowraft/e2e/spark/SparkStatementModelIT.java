@@ -9,12 +9,14 @@ import io.arrowraft.client.internal.table.RowPage;
 import io.arrowraft.client.internal.table.RowQuery;
 import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.e2e.spark.RandomStatements.ClientWrite;
 import io.arrowraft.e2e.spark.RandomStatements.Statement;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableKeys;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -28,9 +30,10 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs generated statements on the cluster and on {@link ModelTable}, and compares rows, index
- * entries and errors after each. A seed determines the table, the settings and the statements.
- * System properties: {@code statements.seed} (the first), {@code statements.seeds} and {@code
- * statements.count} (for each seed).
+ * entries and errors after each. A seed determines the table, the settings and the statements. A
+ * third of the statements run after their table or their source was cached and another client has
+ * made that cache stale. System properties: {@code statements.seed} (the first), {@code
+ * statements.seeds} and {@code statements.count} (for each seed).
  */
 class SparkStatementModelIT extends ConcurrentCasesTestBase {
   private static final List<List<Integer>> KEYS = List.of(List.of(), List.of(0), List.of(2, 0));
@@ -74,16 +77,30 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
     for (int step = 0; step < count; step++) {
       splitTable(table, model, random.nextInt(RandomTerms.VALUES));
       Map<String, String> settings = settings(random);
+      Optional<ClientWrite> concurrent =
+          random.nextInt(3) == 0
+              ? Optional.of(RandomStatements.nextOfClient(random, model))
+              : Optional.empty();
+      model = concurrent.map(ClientWrite::table).orElse(model);
       Statement statement = RandomStatements.next(random, model);
       if (statement.sql().contains("REPLACE WHERE")) {
         // Without ANSI mode Spark rejects arithmetic in the filter.
         settings.put("spark.sql.ansi.enabled", "true");
       }
       settings.forEach(session.conf()::set);
-      String sql = statement.sql().replace("$t", (random.nextBoolean() ? "c." : "x.") + table);
+      String inSpark = (random.nextBoolean() ? "c." : "x.") + table;
+      String sql = statement.sql().replace("$t", inSpark);
+      List<String> cached = List.of();
+      if (concurrent.isPresent()) {
+        boolean whole = statement.queries().isEmpty() || random.nextBoolean();
+        cached = whole ? List.of("TABLE $t") : statement.queries();
+        cached.forEach(query -> session.sql(query.replace("$t", inSpark)).cache().collectAsList());
+        apply(table, concurrent.get());
+      }
       String context =
-          "-Dstatements.seed=%d -Dstatements.seeds=1 -Dstatements.count=%d%n%s%non %s%nwith %s%n"
-              .formatted(seed, step + 1, sql, model, settings);
+          "-Dstatements.seed=%d -Dstatements.seeds=1 -Dstatements.count=%d%n%s%non %s%nwith %s%nand stale caches of %s%n"
+              .formatted(seed, step + 1, sql, model, settings, cached);
+      long tableId = schema(table).tableId();
 
       Throwable failure = catchThrowable(() -> session.sql(sql));
 
@@ -96,7 +113,24 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
       }
       model = statement.outcome().table();
       assertStored(table, model, context);
+      if (sql.startsWith("DELETE")) {
+        assertThat(schema(table).tableId()).as(context).isEqualTo(tableId);
+      }
+      if (concurrent.isPresent()) {
+        session.sql("UNCACHE TABLE " + inSpark);
+      }
     }
+  }
+
+  private void apply(String table, ClientWrite write) {
+    TableHandle handle = client.await(client.tables().open(table));
+    write
+        .removed()
+        .map(row -> write.table().keyOf(row).toArray())
+        .ifPresent(key -> client.await(handle.autoCommit().delete(key)));
+    write
+        .added()
+        .ifPresent(row -> client.await(handle.autoCommit().insert(handle.row(row.toArray()))));
   }
 
   private static Map<String, String> settings(RandomGenerator random) {
