@@ -64,18 +64,20 @@ record ChangePlan(
       return same.get();
     }
     TableSchema named = cluster.schemaAt(schema.tableName(), timestamp);
-    requireColumns(named, Column::equals);
+    requireColumns(schema.columns(), named, Column::equals);
     return named;
   }
 
   /**
-   * Checks that {@link #schema} can decode the rows written up to {@code then}, another schema
-   * version of the same table. Rows of earlier schema versions can always be decoded, because
-   * columns have permanent ids and types are only widened.
+   * Checks that {@link #schema} can decode {@link #columns} in the rows written up to {@code then},
+   * another schema version of the same table. Rows of earlier schema versions can always be
+   * decoded, because columns have permanent ids and types are only widened.
    */
   void requireReadable(TableSchema then) {
     if (then.schemaVersion() > schema.schemaVersion()) {
+      List<String> read = List.of(columns.fieldNames());
       requireColumns(
+          schema.columns().stream().filter(column -> read.contains(column.name())).toList(),
           then,
           (known, later) ->
               NestedTypes.describes(known.declared(), later.declared())
@@ -83,8 +85,9 @@ record ChangePlan(
     }
   }
 
-  private void requireColumns(TableSchema then, BiPredicate<Column, Column> isCompatible) {
-    for (Column column : schema.columns()) {
+  private void requireColumns(
+      List<Column> required, TableSchema then, BiPredicate<Column, Column> isCompatible) {
+    for (Column column : required) {
       if (then.columnById(column.id()).filter(other -> isCompatible.test(column, other)).isEmpty()
           || !then.sourceOf(column).equals(schema.sourceOf(column))) {
         throw TikvException.of(

@@ -25,7 +25,7 @@ import scala.Option;
 /**
  * A table as the source of a stream, which returns its existing rows and then the inserted ones.
  *
- * @param output the table's columns, and the metadata columns that the query uses
+ * @param output the columns and metadata columns that the query uses
  */
 public record StreamedTable(TikvTable table, StructType output) implements SupportsRead {
   private static final String STARTING_VERSION = "startingVersion";

@@ -94,10 +94,14 @@ public final class ChangeSequenceRule extends Rule<LogicalPlan> {
       return unionWithSequence(plan, children);
     }
     List<LogicalPlan> streams = children.stream().filter(LogicalPlan::isStreaming).toList();
-    if (streams.size() != 1 || TRANSPARENT.stream().noneMatch(kind -> kind.isInstance(plan))) {
+    if (streams.size() != 1 || !isTransparent(plan)) {
       return Optional.empty();
     }
     return withSequence(streams.get(0)).flatMap(child -> passThrough(plan, child));
+  }
+
+  static boolean isTransparent(LogicalPlan plan) {
+    return TRANSPARENT.stream().anyMatch(kind -> kind.isInstance(plan));
   }
 
   /**

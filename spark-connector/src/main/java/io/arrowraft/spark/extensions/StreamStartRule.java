@@ -23,7 +23,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * clock then could miss the application's next commit.
  *
  * <p>The rule also replaces each streamed table with a {@link StreamedTable}, because Spark does
- * not tell a scan builder that its scan is for a stream.
+ * not tell a scan builder that its scan is for a stream, and applies {@link StreamPruning}.
  */
 public final class StreamStartRule extends Rule<LogicalPlan> {
   @Override
@@ -35,8 +35,7 @@ public final class StreamStartRule extends Rule<LogicalPlan> {
     LogicalPlan query =
         AnalysisHelper$.MODULE$.allowInvokingTransformsInAnalyzer(
             () ->
-                start
-                    .child()
+                StreamPruning.pruned(start.child())
                     .transformDown(Trees.everywhere(node -> stamp(streamed(node), timestamps))));
     query.setAnalyzed();
     return plan.withNewChildren(Trees.seq(List.of(query)));

@@ -124,12 +124,13 @@ public final class ChangeRows {
 
   private InternalRow row(CommittedChange change, Bytes value, UTF8String type) {
     byte[] key = change.key().toByteArray();
-    Object[] stored = reader.read(key, value.toByteArray());
+    // Decode only the requested columns, because the types of the others may have changed.
+    reader.load(key, value.toByteArray());
     Object[] shown = new Object[names.length];
     for (int i = 0; i < shown.length; i++) {
       shown[i] =
           positions[i] >= 0
-              ? converters.get(i).apply(stored[positions[i]])
+              ? converters.get(i).apply(reader.value(positions[i]))
               : metadataValue(names[i], change.commit(), key, type);
       if (shown[i] == null && positions[i] >= 0 && !fields[i].nullable()) {
         throw TikvException.of(

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e.spark;
 
+import static org.apache.spark.sql.functions.col;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Timestamp;
@@ -150,5 +151,57 @@ class SparkTableStreamsIT extends StreamingTestBase {
         .extracting(batch -> batch.sources()[0].metrics().get("millisBehindLatest").equals("0"))
         .containsExactly(false, true);
     assertThat(rows(sink)).containsExactly("0 0", "1 1");
+  }
+
+  @Test
+  void continuesAfterChangesToColumnsThatItDoesNotRead() throws Exception {
+    String table = "c." + newName();
+    spark()
+        .sql(
+            "CREATE TABLE "
+                + table
+                + " (id BIGINT PRIMARY KEY, v VARCHAR(1), w TINYINT, r INT NOT NULL, n BIGINT)");
+    Dataset<Row> rows = spark().readStream().table(table).withColumn("u", col("v")).where("n > 0");
+    Dataset<Row> changes = feed(table.substring(2));
+    List<StreamingQuery> continuing =
+        List.of(
+            writer(rows.select("id", "n").union(rows.select("n", "id"))).toTable("c." + sink),
+            changes
+                .groupBy("_change_type")
+                .sum("n")
+                .writeStream()
+                .outputMode("complete")
+                .format("memory")
+                .queryName("unread")
+                .start());
+    StreamingQuery failing = rows.select("u").writeStream().format("noop").start();
+    continuing.forEach(StreamingQuery::processAllAvailable);
+
+    spark()
+        .sql(
+            "ALTER TABLE "
+                + table
+                + " ALTER COLUMN v TYPE VARCHAR(9), w TYPE BIGINT, r DROP NOT NULL");
+    spark().sql("INSERT INTO " + table + " VALUES (1, 'longer', 5000000000, NULL, 2)");
+
+    continuing.forEach(StreamingQuery::processAllAvailable);
+    assertThat(rows(sink)).containsExactly("1 2", "2 1");
+    assertThat(texts(spark().table("unread"))).containsExactly("insert 2");
+    assertFails(failing::processAllAvailable, "Column v of table");
+  }
+
+  @Test
+  void upsertDoesNotReadItsSinkFromCache() throws Exception {
+    String totals = keyedTable();
+    put(totals, 1L, 10L);
+    Dataset<Row> stored = spark().table("c." + totals).cache();
+    assertThat(stored.count()).isOne();
+    put(totals, 1L, 20L);
+    insert(1);
+    Dataset<Row> sums =
+        stream(Map.of()).as("s").join(stored.as("t"), "id").selectExpr("id", "s.n + t.n AS n");
+    finish(once(sums).option("upsert", true).toTable("c." + totals));
+    spark().catalog().clearCache();
+    assertThat(rows(totals)).containsExactly("1 21");
   }
 }

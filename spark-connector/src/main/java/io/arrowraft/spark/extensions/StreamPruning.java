@@ -1,0 +1,92 @@
+package io.arrowraft.spark.extensions;
+
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.changelog.ChangeFeed;
+import io.arrowraft.spark.changelog.reader.ChangeRows;
+import io.arrowraft.spark.extensions.catalyst.Trees;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.spark.sql.catalyst.expressions.AttributeSet;
+import org.apache.spark.sql.catalyst.expressions.ExprId;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.streaming.StreamingRelationV2;
+import scala.collection.immutable.Seq;
+
+/**
+ * Removes the columns that a streaming query does not use from its table streams and change
+ * streams, so that schema changes to those columns do not fail it. Spark prunes only batch scans.
+ */
+final class StreamPruning {
+  /**
+   * The attributes that any part of the query uses. One set for the whole query keeps the
+   * occurrences of a source equal, which Spark requires to treat them as one source.
+   */
+  private final Set<ExprId> used = new HashSet<>();
+
+  private StreamPruning() {}
+
+  static LogicalPlan pruned(LogicalPlan query) {
+    StreamPruning pruning = new StreamPruning();
+    pruning.use(query.outputSet());
+    // Parents precede their children.
+    Trees.nodes(query, LogicalPlan.class).forEach(pruning::useInputsOf);
+    return query.transformUp(Trees.everywhere(pruning::prune));
+  }
+
+  private void useInputsOf(LogicalPlan node) {
+    if (node instanceof Project project && isPrunable(project)) {
+      Trees.list(project.projectList()).stream()
+          .filter(this::isUsed)
+          .forEach(column -> use(((Expression) column).references()));
+      return;
+    }
+    use(node.references());
+    if (!(node instanceof Aggregate) && !ChangeSequenceRule.isTransparent(node)) {
+      node.children().foreach(child -> use(child.outputSet()));
+    }
+  }
+
+  private boolean use(AttributeSet columns) {
+    return used.addAll(Trees.list(columns.toSeq()).stream().map(NamedExpression::exprId).toList());
+  }
+
+  private boolean isUsed(NamedExpression column) {
+    return used.contains(column.exprId());
+  }
+
+  private LogicalPlan prune(LogicalPlan node) {
+    if (node instanceof Project project && isPrunable(project)) {
+      return retain(node, "projectList", project.projectList(), this::isUsed);
+    }
+    // The change metadata stays for ChangeSequenceRule.
+    return isConnectorSource(node)
+        ? retain(
+            node,
+            "output",
+            node.output(),
+            column -> isUsed(column) || ChangeRows.METADATA_COLUMNS.contains(column.name()))
+        : node;
+  }
+
+  private static <T> LogicalPlan retain(
+      LogicalPlan node, String field, Seq<T> columns, Predicate<T> keep) {
+    List<T> kept = Trees.list(columns).stream().filter(keep).toList();
+    return Trees.copy(node, Map.of(field, old -> Trees.seq(kept)));
+  }
+
+  private static boolean isPrunable(Project project) {
+    return project.exists(StreamPruning::isConnectorSource);
+  }
+
+  private static boolean isConnectorSource(LogicalPlan node) {
+    return node instanceof StreamingRelationV2 source
+        && (source.table() instanceof TikvTable || ChangeFeed.of(source.table()).isPresent());
+  }
+}
