@@ -1,6 +1,7 @@
 package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.Bytes;
@@ -8,6 +9,7 @@ import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -16,6 +18,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,6 +90,69 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
     List<String> joins = new ArrayList<>(JOINS);
     joins.addAll(MORE_JOINS);
     check(key, Long.getLong("seed", key.hashCode()), joins, AGGREGATES);
+  }
+
+  /** Changes each setting after a join was cached, checkpointed, or only declared as cached. */
+  @Test
+  @Tag("nightly")
+  void storedJoinsAreIndependentOfLaterBucketingSettings() {
+    random = new Random(1);
+    create("CAST(%s AS BIGINT)", 1);
+    String join = "SELECT k, n FROM lines JOIN lines b USING (k, n)";
+    plain.sql(join).createOrReplaceTempView("joined");
+    String window = "SELECT k, n, row_number() OVER (PARTITION BY n ORDER BY k) r FROM joined";
+    Map<String, List<String>> expected = new LinkedHashMap<>();
+    for (String query :
+        List.of(
+            window,
+            "SELECT (SELECT max(r) FROM (" + window + "))",
+            "SELECT n, count(*) FROM joined a JOIN joined b USING (k, n) GROUP BY n",
+            "SELECT k, n, v FROM joined JOIN (SELECT k, v, int(v % 4) n FROM heads) USING (k, n)")) {
+      expected.put(query, sorted(plain.sql(query)));
+    }
+    List<Executable> checks = new ArrayList<>();
+    for (String settings :
+        List.of(
+            "enabled",
+            "pushPartValues.enabled",
+            "partiallyClusteredDistribution.enabled",
+            "shuffle.enabled",
+            "allowJoinKeysSubsetOfPartitionKeys.enabled",
+            "allowCompatibleTransforms.enabled partition.filter.enabled sorting.enabled")) {
+      for (String storage : List.of("cache", "lazy cache", "checkpoint")) {
+        checks.add(
+            () -> {
+              stored.conf().set("spark.sql.adaptive.enabled", random.nextBoolean());
+              Dataset<Row> kept =
+                  storage.equals("checkpoint")
+                      ? stored.sql(join).localCheckpoint()
+                      : stored.sql(join).cache();
+              if (storage.equals("cache")) {
+                kept.count();
+              }
+              kept.createOrReplaceTempView("joined");
+              invert(settings);
+              try {
+                expected.forEach(
+                    (query, rows) ->
+                        assertThat(sorted(stored.sql(query)))
+                            .as("%s, %s: %s", settings, storage, query)
+                            .isEqualTo(rows));
+              } finally {
+                invert(settings);
+                kept.unpersist();
+              }
+            });
+      }
+    }
+    assertAll(checks);
+  }
+
+  private void invert(String bucketingSettings) {
+    for (String setting : List.of(bucketingSettings.split(" ", -1))) {
+      String name = "spark.sql.sources.v2.bucketing." + setting;
+      stored.conf().set(name, !Boolean.parseBoolean(stored.conf().get(name)));
+    }
   }
 
   private void check(String key, long seed, List<String> joins, List<String> aggregates) {
