@@ -4,6 +4,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.changelog.TableHistory.Route;
+import io.arrowraft.spark.cluster.ExtensionsMarker;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
@@ -108,10 +110,25 @@ final class ChangelogMicroBatchStream
         () -> InitialOffset.loadOrStore(checkpoint, this::chooseStart));
   }
 
+  /** A session without the extensions would miss the commits since {@code start()} returned. */
+  private long unrecordedStart() {
+    if (ExtensionsMarker.isMissingFrom(SparkSession.active())) {
+      throw TikvException.of(
+          TikvException.Code.UNSUPPORTED,
+          "The stream of the %s could miss its first commits, because the session started without the connector's jar. Pass the jar with --jars, or set option 'startingVersion'."
+              .formatted(plan.description()));
+    }
+    return openedAt;
+  }
+
   private ChangeOffset chooseStart() {
     ChangelogOptions options = plan.options();
     long start =
-        interval.after().orElse(options.fromRows() ? 0 : options.startedAt().orElse(openedAt));
+        interval
+            .after()
+            .orElseGet(
+                () ->
+                    options.fromRows() ? 0 : options.startedAt().orElseGet(this::unrecordedStart));
     if (start == 0 && options.fromRows()) {
       return ChangeOffset.BEFORE_ROWS;
     }

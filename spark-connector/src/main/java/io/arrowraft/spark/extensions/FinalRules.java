@@ -48,6 +48,7 @@ public final class FinalRules {
       add(methods, new NestedPruningRule());
       if (ExtensionsMarker.isMissingFrom(classic)) {
         add(methods, new LateSessionRule());
+        add(methods, new LateSessionCheck());
         add(methods, new OmittedColumnsCheck());
         add(methods, new AnalyzeStrategy());
       }

@@ -14,8 +14,9 @@
  *
  * <ol>
  *   <li>{@code ReadTimestampRule} assigns the read timestamp of a query. {@code LateSessionRule}
- *       replaces it in a session that started without extensions.
- *   <li>{@code TargetReadsRule} lets an overwrite detect concurrent writes.
+ *       replaces it in a session that started without extensions, and {@code LateSessionCheck}
+ *       rejects what such a session cannot run correctly.
+ *   <li>{@code TargetReadsRule} lets a write detect concurrent writes to the rows that it has read.
  *   <li>{@code StreamStartRule}, {@code StreamResumeCheck} and {@code ChangeSequenceRule} support
  *       streaming queries.
  *   <li>{@code AnalyzeStrategy} plans {@code ANALYZE TABLE}, and {@code RandomSplitRule} makes
@@ -26,6 +27,7 @@
  *
  * <ol>
  *   <li>The read timestamp is assigned before any rule reads from the cluster.
+ *   <li>A write never reads its target from Spark's cache.
  *   <li>{@code TargetReadsRule} runs before any rule that replaces a scan by its result.
  * </ol>
  *

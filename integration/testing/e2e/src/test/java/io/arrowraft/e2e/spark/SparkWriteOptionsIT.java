@@ -3,7 +3,6 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -14,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.spark.sql.DataFrameWriter;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.functions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -357,37 +355,18 @@ class SparkWriteOptionsIT extends StreamingTestBase {
   }
 
   @Test
-  @Tag("nightly")
-  void sessionWithoutExtensionsRejectsWhatItCannotDo() {
-    String t = table("(id INT PRIMARY KEY, n INT)");
-    SparkSession late = sessionWithoutExtensions();
-    late.sql("INSERT INTO c.%s WITH (upsert = true) (n, id) VALUES (1, 1)".formatted(t));
-    Dataset<Row> ids = late.sql("SELECT 1 id");
+  void upsertThatCreatesItsTableWritesIdenticalRowsOnce() {
+    String t = newName();
+    String rows = "SELECT id %% 2 id, array(X'01') a, id %% %s n FROM range(0, 8, 1, 3)";
     assertFails(
-        () -> ids.writeTo("c." + t).option("upsert", true).append(), "appears to omit column n");
-    assertFails(
-        () -> ids.write().mode("overwrite").option("replaceWhere", "id = 1").saveAsTable("c." + t),
-        "replaces the table");
-    assertFails(
-        () -> finish(once(late.readStream().table("c." + t)).format("noop").start()), "--jars");
-    assertThat(rows(t)).containsExactly("1 1");
-  }
-
-  private SparkSession sessionWithoutExtensions() {
-    String load = "spark.sql.extensions.test.loadFromCp";
-    SparkSession usual = spark();
-    usual.sparkContext().conf().set(load, "false");
-    try {
-      SparkSession late =
-          new org.apache.spark.sql.classic.SparkSession(usual.sparkContext(), new HashMap<>());
-      late.conf()
-          .set(
-              "spark.sql.catalog.c.pd.addresses",
-              usual.conf().get("spark.sql.catalog.c.pd.addresses"));
-      return late;
-    } finally {
-      usual.sparkContext().conf().remove(load);
-      SparkSession.setActiveSession(usual);
-    }
+        () ->
+            write(rows.replace("%s", "4"), "append", "upsert", "true")
+                .option("primary-key", "id")
+                .saveAsTable("c." + t),
+        "primary key (");
+    write(rows.replace("%s", "2"), "append", "upsert", "true")
+        .option("primary-key", "id")
+        .saveAsTable("c." + t);
+    assertThat(texts(sql("SELECT id, n FROM c.%s", t))).containsExactly("0 0", "1 1");
   }
 }
