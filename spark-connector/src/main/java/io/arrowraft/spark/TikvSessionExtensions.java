@@ -9,10 +9,11 @@ import io.arrowraft.spark.extensions.StreamResumeCheck;
 import io.arrowraft.spark.extensions.StreamStartRule;
 import io.arrowraft.spark.extensions.workarounds.CharPaddingRule;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
-import io.arrowraft.spark.extensions.workarounds.DeleteAllRule;
+import io.arrowraft.spark.extensions.workarounds.FieldLengthsRule;
 import io.arrowraft.spark.extensions.workarounds.FilterOrderRule;
 import io.arrowraft.spark.extensions.workarounds.GroupFilterRule;
 import io.arrowraft.spark.extensions.workarounds.MergeValuesRule;
+import io.arrowraft.spark.extensions.workarounds.MetadataColumnRules;
 import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
 import io.arrowraft.spark.extensions.workarounds.NotNullWritesRule;
 import io.arrowraft.spark.extensions.workarounds.RelationOptionsRule;
@@ -41,7 +42,6 @@ public final class TikvSessionExtensions
     SupportedSpark.require();
     // Normalization rules run once on the whole plan, including subqueries, before optimization.
     extensions.injectPlanNormalizationRule(session -> new RowCounts.Report());
-    extensions.injectPlanNormalizationRule(session -> new DeleteAllRule());
     extensions.injectPlanNormalizationRule(session -> new CharPaddingRule());
     extensions.injectPlanNormalizationRule(session -> new WrittenLengthsRule());
     extensions.injectPlanNormalizationRule(session -> new RandomSplitRule());
@@ -51,16 +51,19 @@ public final class TikvSessionExtensions
     extensions.injectHintResolutionRule(RelationOptionsRule::new);
     extensions.injectHintResolutionRule(session -> new TimeTravelRelationsRule());
     extensions.injectHintResolutionRule(session -> new StreamStartRule());
+    extensions.injectHintResolutionRule(FieldLengthsRule::new);
     extensions.injectHintResolutionRule(DeferTargetRule::new);
     extensions.injectHintResolutionRule(MergeStarRules.Defer::new);
     extensions.injectResolutionRule(session -> new MergeStarRules.Expand());
     extensions.injectResolutionRule(session -> new ChangeFeedOptionRule());
     extensions.injectResolutionRule(session -> new PlanTargetRule());
     extensions.injectResolutionRule(session -> new StreamLengthsRule());
+    extensions.injectResolutionRule(session -> new MetadataColumnRules.Hide());
     extensions.injectCheckRule(StreamResumeCheck::new);
     // Post-hoc resolution rules run after Spark has rewritten UPDATE, DELETE and MERGE, and before
     // it validates the rewritten plan.
     extensions.injectPostHocResolutionRule(session -> new RestoreTargetRule());
+    extensions.injectPostHocResolutionRule(session -> new MetadataColumnRules.Supply());
     extensions.injectPostHocResolutionRule(session -> new GroupFilterRule());
     extensions.injectPostHocResolutionRule(session -> new MergeValuesRule());
     extensions.injectPostHocResolutionRule(session -> new RowCounts.Request());

@@ -40,7 +40,6 @@ import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
-import org.apache.spark.sql.connector.catalog.TruncatableTable;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.read.streaming.ReportsSinkMetrics;
@@ -64,7 +63,6 @@ public class TikvTable
         SupportsWrite,
         SupportsRowLevelOperations,
         SupportsMetadataColumns,
-        TruncatableTable,
         ReportsSinkMetrics,
         AnalyzableTable,
         PartitionedTable,
@@ -220,12 +218,6 @@ public class TikvTable
   @Override
   public Constraint[] constraints() {
     return StoredConstraint.all(schema);
-  }
-
-  @Override
-  public boolean truncateTable() {
-    change(new SchemaChange.Truncate());
-    return true;
   }
 
   @Override
