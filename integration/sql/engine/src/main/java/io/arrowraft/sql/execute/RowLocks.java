@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -74,7 +75,10 @@ final class RowLocks {
     for (boolean repeat = dependsOnUnlockedRows; ; repeat = false) {
       List<LocalRow> result = take(root.open(), Long.MAX_VALUE, memory::add);
       if (!changed && !usedSkippedRow) {
-        usedSkippedRow = lock(result, subqueryRows);
+        usedSkippedRow =
+            lock(
+                result,
+                run.absentKeys().stream().reduce(subqueryRows, RowOrigin::both, RowOrigin::both));
       }
       if (!changed && !usedSkippedRow && (!repeat || result.isEmpty())) {
         return LocalCursor.of(result);
@@ -179,7 +183,7 @@ final class RowLocks {
         run.skippedRows().add(stored.key());
         skipped = true;
       } else {
-        changed |= !stored.value().equals(value);
+        changed |= !Objects.equals(stored.value(), value);
       }
     }
     return skipped;

@@ -82,6 +82,41 @@ class LockingReadTest {
   }
 
   @Test
+  void locksAnAbsentKeyOfAUniqueIndex() {
+    first.run("CREATE TABLE users (id INT PRIMARY KEY, name VARCHAR(9) UNIQUE)", "BEGIN");
+    assertThat(first.rows("SELECT id FROM users WHERE name = 'ann' FOR UPDATE")).isEmpty();
+    first.run("DELETE FROM users WHERE name IN ('bob', 'cy')");
+    for (String name : List.of("ann", "cy")) {
+      second.fails(
+          SqlError.LOCK_NOT_AVAILABLE,
+          "SELECT id FROM users WHERE name = '" + name + "' FOR UPDATE NOWAIT");
+    }
+    second.run("INSERT INTO users VALUES (2, 'dan')");
+    first.run("INSERT INTO users VALUES (1, 'ann')");
+  }
+
+  @Test
+  void onlyOneWorkerFindsAUniqueKeyAbsent() throws Exception {
+    first.run("CREATE TABLE tags (id INT PRIMARY KEY, name INT UNIQUE)");
+    List<String> created =
+        concurrently(
+            (worker, sql) -> {
+              List<String> own = new ArrayList<>();
+              for (int name = 0; name < 5; name++) {
+                sql.run("BEGIN");
+                if (sql.rows("SELECT id FROM tags WHERE name = " + name + " FOR UPDATE")
+                    .isEmpty()) {
+                  sql.run("INSERT INTO tags VALUES (%d, %d)".formatted(10 * worker + name, name));
+                  own.add(Integer.toString(name));
+                }
+                sql.run("COMMIT");
+              }
+              return own;
+            });
+    assertThat(created).containsExactlyInAnyOrder("0", "1", "2", "3", "4");
+  }
+
+  @Test
   void locksTheRowsOfAllJoinedTablesUnlessSomeAreNamed() {
     String join = "SELECT j.id FROM jobs j JOIN queues q ON q.id = j.queue WHERE j.cost = ";
     first.rows(join + "99 FOR UPDATE");

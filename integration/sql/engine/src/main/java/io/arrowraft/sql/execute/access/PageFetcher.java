@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Fetches the pairs of a {@link KeySet} in pages that grow from small to large. A page takes one
@@ -32,6 +35,9 @@ final class PageFetcher {
   private final Deque<ScanRange> ranges = new ArrayDeque<>();
   private final boolean descending;
   private final boolean ordered;
+
+  /** May be null. */
+  private Consumer<Bytes> absent;
 
   private int pointsRead;
   private int pageRows;
@@ -63,6 +69,11 @@ final class PageFetcher {
     }
   }
 
+  /** Sets the action for each point that is looked up and does not exist. */
+  void onAbsent(Consumer<Bytes> action) {
+    absent = action;
+  }
+
   /** Returns the next page, which may be empty, or null after the last one. */
   List<KeyValue> next() {
     if (pointsRead < points.size()) {
@@ -82,7 +93,12 @@ final class PageFetcher {
     int from = descending ? points.size() - pointsRead - count : pointsRead;
     pointsRead += count;
     List<Bytes> keys = points.subList(from, from + count);
-    return inOrder(run.fetch(reader.get(keys)), descending);
+    List<KeyValue> page = run.fetch(reader.get(keys));
+    if (absent != null) {
+      Set<Bytes> found = page.stream().map(KeyValue::key).collect(Collectors.toSet());
+      keys.stream().filter(key -> !found.contains(key)).forEach(absent);
+    }
+    return inOrder(page, descending);
   }
 
   /** Puts pairs that are sorted by key into the order of a scan. */

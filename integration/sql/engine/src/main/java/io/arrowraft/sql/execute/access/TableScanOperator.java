@@ -130,7 +130,10 @@ public final class TableScanOperator extends LocalOperator {
       List<Bytes> keys = choice.keys().points();
       Map<Bytes, Bytes> rows =
           run.fetch(handle().lockRows(run.context().transaction(), keys, wait));
-      return rows(PageFetcher.inOrder(PairReader.pairs(rows), ordered && descending), this::untracked, null);
+      return rows(
+          PageFetcher.inOrder(PairReader.pairs(rows), ordered && descending),
+          this::untracked,
+          null);
     }
     if (timestamp.isEmpty()) {
       run.context()
@@ -149,6 +152,10 @@ public final class TableScanOperator extends LocalOperator {
             ordered && descending,
             ordered || !path.usesLookup(),
             firstPageRows(choice));
+    if (wait != null && !wait.skipLocked() && !path.usesLookup()) {
+      pages.onAbsent(
+          key -> run.absentKeys().add(new RowOrigin.Stored(table.tableName(), key, null, wait)));
+    }
     return LocalCursor.concat(
         () -> {
           List<KeyValue> page = pages.next();

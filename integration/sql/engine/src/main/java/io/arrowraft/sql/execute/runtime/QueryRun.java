@@ -22,6 +22,7 @@ public final class QueryRun {
 
   private final List<Runnable> resets = new ArrayList<>();
   private final Set<Bytes> skippedRows = new HashSet<>();
+  private final List<RowOrigin.Stored> absentKeys = new ArrayList<>();
   private StatementContext context;
   private Object[] parameters;
   private boolean readsLatest;
@@ -49,6 +50,7 @@ public final class QueryRun {
   /** Discards all intermediate results and the read timestamp, so that the tree can run again. */
   private void reset() {
     reader = null;
+    absentKeys.clear();
     for (int i = 0; i < resets.size(); i++) {
       resets.get(i).run();
     }
@@ -99,6 +101,11 @@ public final class QueryRun {
   /** Returns the keys of the rows that scans omit because of {@code SKIP LOCKED}. */
   public Set<Bytes> skippedRows() {
     return skippedRows;
+  }
+
+  /** Returns the unique keys that this round of a locking read looked up and did not find. */
+  public List<RowOrigin.Stored> absentKeys() {
+    return absentKeys;
   }
 
   /** Returns how many rows this execution has fetched from the stores. */

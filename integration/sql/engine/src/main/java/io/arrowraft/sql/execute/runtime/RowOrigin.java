@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The stored rows from which a row of a locking read was computed. */
 public sealed interface RowOrigin {
-  /** A stored row, as it was read. */
+  /** A stored row as it was read, or with a null value, a unique key that no row had. */
   record Stored(TableName table, Bytes key, Bytes value, LockWaitPolicy waitPolicy)
       implements RowOrigin {}
 
