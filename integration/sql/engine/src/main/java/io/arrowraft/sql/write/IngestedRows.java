@@ -156,6 +156,7 @@ final class IngestedRows {
         values[positions[i]] = SparkValues.value(converted, 0, types[i], name);
       }
       RowInserter.requireDefaults(table, values);
+      Arrays.setAll(values, i -> StatementTime.ifDefault(values[i], context, table, i));
     } catch (RuntimeException failure) {
       throw WriteErrors.atRow(rowsRead, failure);
     }

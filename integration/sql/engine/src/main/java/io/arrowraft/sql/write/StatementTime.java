@@ -8,10 +8,12 @@ import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.evaluation.CompiledExpression;
+import io.arrowraft.table.evaluation.WriteContext;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.util.Objects;
+import java.util.List;
+import java.util.UUID;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 
 /**
@@ -23,38 +25,46 @@ final class StatementTime {
 
   private StatementTime() {}
 
-  /** Returns the time for a date or timestamp column. */
+  /** Returns the time for a timestamp column. */
   static Object of(StatementContext context, TableSchema table, Column column) {
-    int digits = Objects.requireNonNullElse(DeclaredType.of(table, column).timePrecision(), 0);
-    long micros = context.startMicros();
-    Instant now = DateTimeUtils.microsToInstant(micros - micros % MICROS_PER_UNIT[digits]);
-    return switch (column.type().kind()) {
-      case DATE -> LocalDate.ofInstant(now, context.session().timeZone());
-      case TIMESTAMP_NTZ -> LocalDateTime.ofInstant(now, context.session().timeZone());
-      default -> now;
-    };
+    Instant now = now(context, table, column);
+    return column.type().kind() == DataType.Kind.TIMESTAMP_NTZ
+        ? LocalDateTime.ofInstant(now, context.session().timeZone())
+        : now;
   }
 
-  /** Returns the time if {@code value} requests a default that is the time, or else the value. */
+  private static Instant now(StatementContext context, TableSchema table, Column column) {
+    Integer digits = DeclaredType.of(table, column).timePrecision();
+    long micros = context.startMicros();
+    return DateTimeUtils.microsToInstant(
+        digits == null ? micros : micros - micros % MICROS_PER_UNIT[digits]);
+  }
+
+  /**
+   * Evaluates a default that reads the clock, in the session's time zone, if {@code value} requests
+   * it. Otherwise returns the value. The client would use the start of the transaction, and the
+   * zone in which the default was declared.
+   */
   static Object ifDefault(Object value, StatementContext context, TableSchema table, int position) {
     Column column = table.columns().get(position);
-    return ColumnValue.DEFAULT.equals(value) && defaultsToTime(column)
-        ? of(context, table, column)
-        : value;
+    if (!ColumnValue.DEFAULT.equals(value)
+        || !(column.generator().orElse(null) instanceof ColumnGenerator.Default given)
+        || given.expression().nodes().noneMatch(StatementTime::readsClock)) {
+      return value;
+    }
+    RowExpression formula =
+        given.expression() instanceof RowExpression.InTimeZone zoned
+            ? zoned.operand()
+            : given.expression();
+    return CompiledExpression.of(formula.inTimeZone(context.session().timeZone()), List.of())
+        .evaluate(new Object[0], new WriteContext(now(context, table, column), UUID::randomUUID));
   }
 
-  private static boolean defaultsToTime(Column column) {
-    if (!column.hasDefaultExpression()
-        || !(column.generator().flatMap(ColumnGenerator::formula).orElse(null)
-            instanceof RowExpression.Call call)) {
-      return false;
-    }
-    DataType.Kind kind = column.type().kind();
-    return switch (call.operator()) {
-      case CURRENT_TIMESTAMP -> kind == DataType.Kind.TIMESTAMP;
-      case LOCAL_TIMESTAMP -> kind == DataType.Kind.TIMESTAMP_NTZ;
-      case CURRENT_DATE -> kind == DataType.Kind.DATE;
-      default -> false;
-    };
+  private static boolean readsClock(RowExpression node) {
+    return node instanceof RowExpression.Call call
+        && switch (call.operator()) {
+          case CURRENT_TIMESTAMP, LOCAL_TIMESTAMP, CURRENT_DATE -> true;
+          default -> false;
+        };
   }
 }

@@ -203,4 +203,16 @@ final class InsertTest extends WriteFixture {
     sql.run("UPDATE t SET now0 = now(), now3 = now(3), b = DEFAULT");
     assertRows("SELECT c = now0, b = now3 FROM t", "true|true");
   }
+
+  @Test
+  void everyDefaultThatReadsTheClockUsesTheStatementsTimeZoneAndPrecision() {
+    sql.run(
+        "SET time_zone = '-11:00'",
+        "CREATE TABLE t (now6 DATETIME(6), a DATETIME(6) DEFAULT CURRENT_TIMESTAMP(6), b DATETIME DEFAULT (now() + INTERVAL 1 DAY), c DATE DEFAULT (date(now())), now0 DATETIME)",
+        "SET time_zone = '+13:00'",
+        "BEGIN");
+    sql.run("INSERT INTO t (now6, now0) VALUES (now(6), now())");
+    assertRows(
+        "SELECT a = now6, b = now0 + INTERVAL 1 DAY, c = date(now0) FROM t", "true|true|true");
+  }
 }
