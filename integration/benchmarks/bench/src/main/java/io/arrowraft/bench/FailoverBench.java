@@ -4,6 +4,7 @@ import io.arrowraft.bench.targets.ArrowraftTarget;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.pd.client.StoreInfo;
@@ -108,7 +109,10 @@ public final class FailoverBench {
     }
     Path directory = Files.createTempDirectory("arrowraft-failover");
     try (KillableCluster nodes = KillableCluster.start(directory, 3);
-        AsyncClient client = AsyncClient.connect(ClientOptions.of(nodes.placementDriver()))) {
+        AsyncClient client =
+            AsyncClient.connect(
+                ClientOptions.of(nodes.placementDriver())
+                    .withLostResponses(LostResponsePolicy.REPEAT))) {
       client.await(client.split(KeySpace.RAW, ArrowraftTarget.splitKeys(REGIONS)));
       Findings findings = Findings.of(run(nodes, client, clients, warmUpMillis, millis));
       System.out.println(
