@@ -13,6 +13,12 @@
   <name>Arrowraft :: proto</name>
   <description>Protocol definitions and generated classes for TiKV's services and Arrowraft's extensions</description>
 
+  <properties>
+    <!-- All sources are generated, and every other module waits for this one. -->
+    <javac.plugin>-XDnoPlugin</javac.plugin>
+    <javac.doclint>-Xdoclint:none</javac.doclint>
+  </properties>
+
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
