@@ -216,10 +216,11 @@ final class StoreHeartbeats {
     StoreStatistics activity = regions.takeStatistics();
     LoadCounts load = activity.load();
     int slowScore =
-        flow.slowness().update(
-            activity.logWrites(),
-            activity.slowLogWrites(),
-            Duration.ofSeconds(Math.max(0, now - lastSeconds)));
+        flow.slowness()
+            .update(
+                activity.logWrites(),
+                activity.slowLogWrites(),
+                Duration.ofSeconds(Math.max(0, now - lastSeconds)));
     StoreStats.Builder stats =
         StoreStats.newBuilder()
             .setStoreId(storeId)

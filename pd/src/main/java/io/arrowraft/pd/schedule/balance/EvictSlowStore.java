@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leaders off a store that reports a slow or nearly full disk, until it recovers. A slow store
- * is evicted only if it is the only one, because moving leaders makes a general slowdown worse. Full
- * stores are evicted as long as another store can accept their writes.
+ * Moves leaders off a store that reports a slow or nearly full disk, until it recovers. A slow
+ * store is evicted only if it is the only one, because moving leaders makes a general slowdown
+ * worse. Full stores are evicted as long as another store can accept their writes.
  */
 public final class EvictSlowStore implements Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(EvictSlowStore.class);
