@@ -13,12 +13,6 @@
   <name>Arrowraft :: proto</name>
   <description>Protocol definitions and generated classes for TiKV's services and Arrowraft's extensions</description>
 
-  <properties>
-    <!-- All sources are generated, and every other module waits for this one. -->
-    <javac.plugin>-XDnoPlugin</javac.plugin>
-    <javac.doclint>-Xdoclint:none</javac.doclint>
-  </properties>
-
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
@@ -31,6 +25,9 @@
     <javac.lint>-Xlint:none</javac.lint>
     <javadoc.doclint>none</javadoc.doclint>
     <javac.werror>-nowarn</javac.werror>
+    <!-- All sources are generated, and every other module waits for this one. -->
+    <javac.plugin>-XDnoPlugin</javac.plugin>
+    <javac.doclint>-Xdoclint:none</javac.doclint>
   </properties>
 
   <build>
