@@ -120,6 +120,19 @@ class RequestedSchedulersTest {
   }
 
   @Test
+  void slowStoreLeadsOnlyIfAllOthersAreFull() {
+    ToyCluster cluster = cluster(3);
+    cluster.fullStores.add(1L);
+    cluster.slowScores.put(2L, 100L);
+    cluster.run(60);
+    assertThat(cluster.leadersOn(3)).isEqualTo(20);
+
+    cluster.fullStores.add(3L);
+    cluster.run(60);
+    assertThat(cluster.leadersOn(2)).isEqualTo(20);
+  }
+
+  @Test
   void evictsNoLeadersWhenSeveralStoresAreSlow() {
     ToyCluster cluster = cluster(3);
     cluster.slowScores.put(1L, 100L);

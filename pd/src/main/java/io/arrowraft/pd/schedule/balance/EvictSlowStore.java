@@ -54,12 +54,13 @@ public final class EvictSlowStore implements Scheduler {
   }
 
   private List<StoreView> evicted(ClusterView view) {
-    boolean anyFull = view.stores().stream().anyMatch(EvictSlowStore::isFull);
-    if (anyFull && view.stores().stream().anyMatch(s -> s.takesLeaders() && !isFull(s))) {
-      // A slow leader is better than one that rejects writes.
-      return view.stores().stream().filter(EvictSlowStore::isFull).toList();
-    }
-    return view.store(slowStore).stream().toList();
+    List<StoreView> withSpace =
+        view.stores().stream().filter(s -> s.takesLeaders() && !isFull(s)).toList();
+    // A slow leader is better than one that rejects writes.
+    boolean needsSlow = withSpace.size() == 1 && withSpace.get(0).id() == slowStore;
+    return view.stores().stream()
+        .filter(s -> (isFull(s) && !withSpace.isEmpty()) || (s.id() == slowStore && !needsSlow))
+        .toList();
   }
 
   private static boolean isFull(StoreView store) {
