@@ -13,6 +13,7 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.bulk.ImportMarker;
 import io.arrowraft.client.internal.keyvalue.ChangeRange;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.table.TableNames;
@@ -128,6 +129,8 @@ class StoreGrantsIT {
     assertThat(table.get(1L)).isPresent();
     assertThat(table.scan().list()).hasSize(2);
     assertThat(table.scan().descending().list()).hasSize(2);
+    // A stream reads these in every trigger.
+    assertThat(client.await(ImportMarker.runningAt(client.snapshotAt(now())))).isEmpty();
     assertDenied(() -> table.insert(row(3)), "GRANT INSERT ON `rows`.`t` TO 'client'");
 
     grant("rows", "t", "SELECT INSERT");

@@ -42,6 +42,12 @@ public interface ClusterHistory {
    */
   boolean hasChanges(KeyRange range, long after, long upTo);
 
+  /**
+   * Waits for the imports into a key range that began before a timestamp. Their rows arrive after
+   * their commit timestamp, so a reader of changes would otherwise pass them.
+   */
+  void awaitImports(KeyRange range, long upTo);
+
   /** Returns the GC safe point. */
   long safePoint();
 

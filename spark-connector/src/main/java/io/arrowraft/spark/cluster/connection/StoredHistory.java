@@ -1,6 +1,7 @@
 package io.arrowraft.spark.cluster.connection;
 
 import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.bulk.ImportMarker;
 import io.arrowraft.client.internal.keyvalue.ChangePage;
 import io.arrowraft.client.internal.keyvalue.ChangeRange;
 import io.arrowraft.client.internal.keyvalue.CommittedChange;
@@ -29,6 +30,8 @@ import java.util.stream.Stream;
 
 /** A {@link ClusterHistory} that reads the MVCC versions in the stores. */
 public record StoredHistory(ClusterLocation location) implements ClusterHistory {
+  private static final long IMPORT_POLL_MILLIS = 200;
+
   private AsyncClient client() {
     return SharedClients.instance().to(location).client();
   }
@@ -100,6 +103,24 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
             left = page.rest();
           }
           return lastRecovery(client(), range) > after;
+        });
+  }
+
+  @Override
+  public void awaitImports(KeyRange range, long upTo) {
+    AsyncClient client = client();
+    ClusterFailures.translated(
+        () -> {
+          Timestamp now = client.awaitRead(client.timestamp());
+          while (client.awaitRead(ImportMarker.runningAt(client.snapshotAt(now))).stream()
+              .anyMatch(
+                  marker ->
+                      marker.begun().value() < upTo
+                          && marker.range().intersection(range).isPresent())) {
+            Timestamp later = Timestamp.of(now.physicalMillis() + IMPORT_POLL_MILLIS, 0);
+            now = client.awaitRead(client.transactions().after(later));
+          }
+          return null;
         });
   }
 

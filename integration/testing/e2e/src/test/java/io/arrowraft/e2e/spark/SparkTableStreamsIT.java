@@ -3,10 +3,17 @@ package io.arrowraft.e2e.spark;
 import static org.apache.spark.sql.functions.col;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.Timestamp;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.StreamingQuery;
@@ -15,6 +22,8 @@ import org.apache.spark.sql.streaming.Trigger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code readStream.table}. The sink has no key, so that repeated rows are visible. */
 class SparkTableStreamsIT extends StreamingTestBase {
@@ -117,6 +126,50 @@ class SparkTableStreamsIT extends StreamingTestBase {
     insert(3);
     assertThat(copy(stream(options))).hasSize(2);
     assertThat(rows(sink)).containsExactly("1 1", "2 2", "3 3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void waitsForRunningJavaImport(boolean hasCheckpoint) throws Exception {
+    if (hasCheckpoint) {
+      copy(stream(Map.of()));
+    }
+    TableHandle table = open(source);
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    CompletableFuture<Long> imported =
+        table.importRows(
+            Stream.of(1L, 2L)
+                .map(
+                    id -> {
+                      begun.complete(null);
+                      released.join();
+                      return table.row(id, id);
+                    })
+                .iterator(),
+            ImportOptions.defaults(),
+            done -> {});
+    StreamingQuery query;
+    try {
+      client.await(begun);
+      query = once(stream(Map.of())).toTable("c." + sink);
+      ConditionPoller.awaitCondition(
+          "the stream",
+          Duration.ofMinutes(1),
+          () -> !query.isActive() || awaitsImport() ? Optional.empty() : Optional.of("running"));
+    } finally {
+      released.complete(null);
+    }
+    client.await(imported);
+    finish(query);
+    copy(stream(Map.of()));
+    assertThat(rows(sink)).containsExactly("1 1", "2 2");
+  }
+
+  private static boolean awaitsImport() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(frame -> frame.getMethodName().equals("awaitImports"));
   }
 
   @Test

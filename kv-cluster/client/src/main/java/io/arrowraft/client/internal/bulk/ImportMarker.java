@@ -3,17 +3,22 @@ package io.arrowraft.client.internal.bulk;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.client.internal.keyvalue.ScanRange;
+import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A record in the cluster that announces a running import. All versions of an import have the
  * timestamp of its start, so a reader of changes may have passed that timestamp when they arrive.
  * The marker is committed before that timestamp and deleted after the last version has arrived,
- * which shows a log backup when to copy the range again.
+ * which shows a log backup when to copy the range again, and a stream when to continue.
  *
  * @param begun a unique timestamp from before the import, which is part of the key
  * @param expiresAtMillis placement driver time after which the import can be assumed to have died
@@ -23,7 +28,30 @@ public record ImportMarker(Timestamp begun, KeyRange range, long expiresAtMillis
   public static final Bytes PREFIX = Bytes.ofUtf8("m/arrowraft/import/");
 
   private static final byte VERSION = 1;
+  private static final int PAGE_PAIRS = 256;
   private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
+
+  /** Returns the markers that have not expired at the time of a snapshot. */
+  public static CompletableFuture<List<ImportMarker>> runningAt(SnapshotReader snapshot) {
+    ScanRange all = ScanRange.of(PREFIX, KeyRange.prefixEnd(PREFIX.unsafeArray()));
+    return addRunning(snapshot, all, new ArrayList<>());
+  }
+
+  private static CompletableFuture<List<ImportMarker>> addRunning(
+      SnapshotReader snapshot, ScanRange range, List<ImportMarker> running) {
+    return snapshot
+        .scan(range, PAGE_PAIRS)
+        .thenCompose(
+            page -> {
+              page.pairs().stream()
+                  .map(ImportMarker::decode)
+                  .filter(each -> each.expiresAtMillis >= snapshot.timestamp().physicalMillis())
+                  .forEach(running::add);
+              return page.continuation()
+                  .map(next -> addRunning(snapshot, range.continuedAt(next), running))
+                  .orElseGet(() -> CompletableFuture.completedFuture(running));
+            });
+  }
 
   static Bytes key(Timestamp begun) {
     return Bytes.wrap(

@@ -166,7 +166,9 @@ final class KeyRules {
     if (kind == CatalogKey.WRITE_SET) {
       checkWriteSet(access);
     } else if (kind == CatalogKey.IMPORT_MARKER) {
-      user.requireWriterIn("");
+      if (!reads) {
+        user.requireWriterIn("");
+      }
       if (isWrite(access)) {
         catalogWrites.add(access);
       }
