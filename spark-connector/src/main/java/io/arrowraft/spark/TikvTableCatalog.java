@@ -51,6 +51,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
   private String name;
   private CaseInsensitiveStringMap options;
   private TikvCluster cluster;
+  private boolean inSession;
 
   @Override
   public final void initialize(String catalogName, CaseInsensitiveStringMap catalogOptions) {
@@ -59,6 +60,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
     name = catalogName;
     options = catalogOptions;
     cluster = connect(ClusterLocation.of(catalogOptions));
+    inSession = true;
     FinalRules.addTo(SparkSession.active());
   }
 
@@ -151,6 +153,11 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
 
   private Table tableOrView(Identifier identifier, OptionalLong timeTravel)
       throws NoSuchTableException {
+    if (inSession) {
+      // Another session may have been active during initialization, and an application may have
+      // replaced the rules since.
+      FinalRules.addTo(SparkSession.active());
+    }
     return KeyValueView.isNamed(identifier)
         ? new KeyValueView(cluster, identifier, options, timeTravel)
         : table(identifier, timeTravel);

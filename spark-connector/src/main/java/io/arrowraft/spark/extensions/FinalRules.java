@@ -29,8 +29,8 @@ import scala.collection.immutable.Seq;
 
 /**
  * Registers the rules that run last in a session's optimizer and the strategies that run first in
- * its planner. A catalog registers them on first use, because Spark has no extension point at the
- * end of the optimizer and some sessions have no extensions.
+ * its planner. A catalog registers them whenever it loads a table, because Spark has no extension
+ * point at the end of the optimizer and some sessions have no extensions.
  */
 public final class FinalRules {
   private FinalRules() {}

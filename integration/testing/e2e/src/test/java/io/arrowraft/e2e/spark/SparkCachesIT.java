@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,5 +134,15 @@ class SparkCachesIT extends GuestTableTestBase {
       sql("USE spark_catalog");
       spark().catalog().clearCache();
     }
+  }
+
+  /** {@code TRUNCATE} needs one of the rules that the catalog registers. */
+  @Test
+  void truncatesInSessionThatWasNotActiveWhenItsCatalogWasLoaded() {
+    SparkSession other = spark().newSession();
+    other.conf().set("spark.sql.catalog.c.pd.addresses", pdAddress);
+    other.catalog().setCurrentCatalog("c");
+    other.sql("TRUNCATE TABLE " + name);
+    assertThat(texts("TABLE $t")).isEmpty();
   }
 }
