@@ -8,12 +8,15 @@ import io.arrowraft.spark.version.SupportedSpark;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.DivModLike;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.KnownNotNull;
 import org.apache.spark.sql.catalyst.expressions.KnownNullable;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.Or;
+import org.apache.spark.sql.catalyst.expressions.Pmod;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Count;
 import org.apache.spark.sql.catalyst.expressions.variant.VariantGet;
@@ -24,6 +27,7 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.StringType;
 
 /**
  * Workaround for bugs in Spark's translation of Catalyst expressions to connector expressions. The
@@ -41,6 +45,8 @@ import org.apache.spark.sql.types.DecimalType;
  *       it cannot translate.
  *   <li>Spark never stops trying to fold a constant that fails, such as the last argument of {@code
  *       if(n > 0, n, 1 / 0)}.
+ *   <li>Since 4.2, Spark folds the results of scalar subqueries into a filter when the scan starts,
+ *       regardless of guards, and so fails on {@code (SELECT z) = 0 OR n > 1 / (SELECT z)}.
  * </ul>
  *
  * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known for these bugs.
@@ -86,12 +92,27 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
                   ? function.mapChildren(value -> value instanceof Literal ? tag(value) : value)
                   : function);
     }
-    return hasOtherDecimalRules(part) || isFailingConstant(part) ? tag(part) : part;
+    return hasOtherDecimalRules(part) || isFailingConstant(part) || mayFailOnSubquery(part)
+        ? tag(part)
+        : part;
   }
 
   /** The optimizer has already replaced every other constant with a literal. */
   private static boolean isFailingConstant(Expression part) {
     return part.contextIndependentFoldable() && !(part instanceof Literal);
+  }
+
+  /** Other arithmetic stays, so that {@code id > (SELECT ...) - 10} still narrows the key range. */
+  private static boolean mayFailOnSubquery(Expression part) {
+    boolean checksLastOperand =
+        part instanceof DivModLike
+            || part instanceof Pmod
+            || (part instanceof Cast cast
+                && cast.ansiEnabled()
+                && cast.child().dataType() instanceof StringType);
+    return checksLastOperand
+        && SubqueryExpression.hasSubquery(part.children().last())
+        && part.references().isEmpty();
   }
 
   private static boolean isNotPredicate(Expression operand) {

@@ -207,4 +207,17 @@ class SparkJoinKeysIT extends SparkClusterTestBase {
 
     assertThat(metric(lines, "rowsScanned")).isBetween(1L, 7L);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"100 / $z", "100 % $z", "pmod(100, $z)", "CAST($x AS BIGINT)"})
+  void scalarSubqueryResultDoesNotFailBehindItsGuard(String value) {
+    String query =
+        ("SELECT o_orderkey FROM orders WHERE o_orderkey = 1 AND ($z = 0 OR o_custkey > "
+                + value
+                + ")")
+            .replace("$z", "(SELECT min(id) FROM range(1))")
+            .replace("$x", "(SELECT 'x' || min(id) FROM range(1))");
+
+    assertThat(spark().sql(query).collectAsList()).hasSize(1);
+  }
 }
