@@ -10,14 +10,17 @@ import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.MergeIntoTable;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.catalyst.streaming.StreamingRelationV2;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.types.StructField;
 
 /**
  * Turns the CHAR and VARCHAR columns of a streamed table into strings whose metadata has the
- * length. Spark does this only for batch reads, and fails with an internal error for streams.
+ * length. Spark does this only for batch reads, and fails with an internal error for streams. The
+ * same happens to the target of a {@code MERGE} once Spark has evolved its schema.
  *
  * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
  */
@@ -25,8 +28,16 @@ public final class StreamLengthsRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     Map<ExprId, StructField> strings = new HashMap<>();
-    for (StreamingRelationV2 source : Trees.nodes(plan, StreamingRelationV2.class)) {
-      if (source.table() instanceof TikvTable) {
+    for (LogicalPlan node : Trees.nodes(plan, LogicalPlan.class)) {
+      LogicalPlan source =
+          node instanceof MergeIntoTable merge && merge.withSchemaEvolution()
+              ? merge.targetTable().collectLeaves().head()
+              : node;
+      if (source instanceof StreamingRelationV2 stream
+          ? stream.table() instanceof TikvTable
+          : node instanceof MergeIntoTable
+              && source instanceof DataSourceV2Relation target
+              && target.table() instanceof TikvTable) {
         StructField[] fields =
             CharVarcharUtils.replaceCharVarcharWithStringInSchema(source.schema()).fields();
         for (int i = 0; i < fields.length; i++) {

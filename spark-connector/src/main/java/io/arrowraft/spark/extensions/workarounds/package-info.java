@@ -18,7 +18,7 @@
  *   <li>{@code ConstraintDdlRule} and {@code ShowCreateTableRule}: defaults, constraints and
  *       generated columns.
  *   <li>{@code StreamLengthsRule}, {@code WrittenLengthsRule} and {@code FieldLengthsRule}:
- *       streams, copies and alterations of tables with CHAR or VARCHAR columns.
+ *       streams, merges, copies and alterations of tables with CHAR or VARCHAR columns.
  *   <li>{@code RecursionRule}: recursive queries.
  * </ul>
  *

@@ -1,6 +1,7 @@
 package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.internal.AsyncClient;
@@ -429,5 +430,22 @@ class SparkRowChangesIT extends GuestTableTestBase {
 
     assertThat(texts("TABLE " + table))
         .containsExactlyInAnyOrder("1 " + ts, "3 3", "4 " + ts, "6 6", "7 7");
+  }
+
+  @Test
+  void mergeEvolvesTableWithCharAndVarcharColumns() {
+    sql("CREATE TABLE $t_len (code CHAR(2) PRIMARY KEY, v VARCHAR(2), n INT)");
+    sql("INSERT INTO $t_len VALUES ('a', 'x', 1)");
+    String merge =
+        "MERGE WITH SCHEMA EVOLUTION INTO $t_len t USING (SELECT %s) s ON t.code = s.code"
+            + " WHEN MATCHED THEN UPDATE SET * WHEN NOT MATCHED THEN INSERT *";
+
+    sql(merge.formatted("'a ' code, 'y' v, 2 added"));
+    sql(merge.formatted("'b' code, 'z' v, 5000000000 n"));
+    assertThatThrownBy(() -> sql(merge.formatted("'c' code, 'long' v, 3 other")))
+        .hasMessageContaining("EXCEED_LIMIT_LENGTH");
+
+    assertThat(texts("SELECT code, v, n, added FROM $t_len"))
+        .containsExactlyInAnyOrder("a  y 1 2", "b  z 5000000000 null");
   }
 }
