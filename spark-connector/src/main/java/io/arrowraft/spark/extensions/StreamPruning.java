@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Expand;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.streaming.StreamingRelationV2;
@@ -47,6 +49,10 @@ final class StreamPruning {
           .forEach(column -> use(((Expression) column).references()));
       return;
     }
+    if (node instanceof Expand expand && isPrunable(expand)) {
+      usedProjections(expand).forEach(row -> use(AttributeSet.apply(row)));
+      return;
+    }
     use(node.references());
     if (!(node instanceof Aggregate) && !ChangeSequenceRule.isTransparent(node)) {
       node.children().foreach(child -> use(child.outputSet()));
@@ -65,6 +71,11 @@ final class StreamPruning {
     if (node instanceof Project project && isPrunable(project)) {
       return retain(node, "projectList", project.projectList(), this::isUsed);
     }
+    if (node instanceof Expand expand && isPrunable(expand)) {
+      return Trees.copy(
+          retain(node, "output", expand.output(), this::isUsed),
+          Map.of("projections", old -> Trees.seq(usedProjections(expand))));
+    }
     // The change metadata stays for ChangeSequenceRule.
     return isConnectorSource(node)
         ? retain(
@@ -75,14 +86,26 @@ final class StreamPruning {
         : node;
   }
 
+  /** Returns the projections of a sliding window or of grouping sets, without unused columns. */
+  private List<Seq<Expression>> usedProjections(Expand expand) {
+    List<Integer> kept =
+        IntStream.range(0, expand.output().size())
+            .filter(index -> isUsed(expand.output().apply(index)))
+            .boxed()
+            .toList();
+    return Trees.list(expand.projections()).stream()
+        .map(row -> Trees.seq(kept.stream().map(Trees.list(row)::get).toList()))
+        .toList();
+  }
+
   private static <T> LogicalPlan retain(
       LogicalPlan node, String field, Seq<T> columns, Predicate<T> keep) {
     List<T> kept = Trees.list(columns).stream().filter(keep).toList();
     return Trees.copy(node, Map.of(field, old -> Trees.seq(kept)));
   }
 
-  private static boolean isPrunable(Project project) {
-    return project.exists(StreamPruning::isConnectorSource);
+  private static boolean isPrunable(LogicalPlan node) {
+    return node.exists(StreamPruning::isConnectorSource);
   }
 
   private static boolean isConnectorSource(LogicalPlan node) {

@@ -1,6 +1,7 @@
 package io.arrowraft.e2e.spark;
 
 import static org.apache.spark.sql.functions.col;
+import static org.apache.spark.sql.functions.window;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Timestamp;
@@ -174,6 +175,15 @@ class SparkTableStreamsIT extends StreamingTestBase {
                 .outputMode("complete")
                 .format("memory")
                 .queryName("unread")
+                .start(),
+            rows.selectExpr("*", "timestamp_seconds(id) AS at")
+                .withWatermark("at", "1 second")
+                .groupBy(window(col("at"), "4 seconds", "2 seconds"))
+                .sum("n")
+                .writeStream()
+                .outputMode("update")
+                .format("memory")
+                .queryName("sliding")
                 .start());
     StreamingQuery failing = rows.select("u").writeStream().format("noop").start();
     continuing.forEach(StreamingQuery::processAllAvailable);
@@ -188,6 +198,7 @@ class SparkTableStreamsIT extends StreamingTestBase {
     continuing.forEach(StreamingQuery::processAllAvailable);
     assertThat(rows(sink)).containsExactly("1 2", "2 1");
     assertThat(texts(spark().table("unread"))).containsExactly("insert 2");
+    assertThat(texts(spark().table("sliding").drop("window"))).containsExactly("2", "2");
     assertFails(failing::processAllAvailable, "Column v of table");
   }
 
