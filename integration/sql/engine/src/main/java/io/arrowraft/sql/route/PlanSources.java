@@ -6,6 +6,7 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 
@@ -13,19 +14,25 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
  * The properties of a plan's tables that restrict its routes.
  *
  * @param current the tables that are read at the statement's timestamp
+ * @param unlocked those of them that are read without locks
  * @param locks whether the query locks rows
  */
-record PlanSources(List<TableName> current, boolean locks) {
+record PlanSources(List<TableName> current, List<TableName> unlocked, boolean locks) {
   static PlanSources of(LogicalPlan plan) {
     List<SqlTable> tables = new ArrayList<>();
     collect(plan, tables);
     return new PlanSources(
-        tables.stream()
-            .filter(table -> table.timestamp().isEmpty())
-            .map(table -> table.tableSchema().tableName())
-            .distinct()
-            .toList(),
+        currentOf(tables.stream()),
+        currentOf(tables.stream().filter(table -> table.lock().isEmpty())),
         tables.stream().anyMatch(table -> table.lock().isPresent()));
+  }
+
+  private static List<TableName> currentOf(Stream<SqlTable> tables) {
+    return tables
+        .filter(table -> table.timestamp().isEmpty())
+        .map(table -> table.tableSchema().tableName())
+        .distinct()
+        .toList();
   }
 
   private static void collect(LogicalPlan node, List<SqlTable> tables) {

@@ -69,8 +69,10 @@ public final class QueryRouter implements AutoCloseable {
   /** The local executor reports each of its scans itself, with narrower ranges. */
   private void onStart(Route route, QueryPlan plan, StatementContext context) {
     meters.onStart(route);
+    PlanSources sources = selector.sources(plan);
+    context.reads().beforeQuery(sources.current(), sources.unlocked());
     if (route != Route.LOCAL) {
-      for (TableName table : selector.sources(plan).current()) {
+      for (TableName table : sources.current()) {
         context.reads().beforeScan(table, context.reader(), () -> List.of(KeyRange.ALL), false);
       }
     }

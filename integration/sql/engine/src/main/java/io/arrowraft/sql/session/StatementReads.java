@@ -5,6 +5,7 @@ import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.TableName;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +25,9 @@ public final class StatementReads {
   private TableReads recorded;
 
   private boolean recordsLocked;
+
+  /** The readers that {@link #at} gives to single tables. */
+  private Map<TableName, TransactionalReader> pinned = Map.of();
 
   StatementReads(RunningStatement statement) {
     this.statement = statement;
@@ -66,6 +70,13 @@ public final class StatementReads {
     forUpdate = null;
   }
 
+  /** Records the tables of a query, which may finish without scanning some of them. */
+  public void beforeQuery(List<TableName> tables, List<TableName> unlocked) {
+    if (recorded != null) {
+      (recordsLocked ? tables : unlocked).forEach(recorded::addTable);
+    }
+  }
+
   /**
    * Must precede each scan of a table's rows. Fails if the table no longer has the transaction's
    * schema at the reader's timestamp, because its rows may then be stored under another table id.
@@ -100,16 +111,30 @@ public final class StatementReads {
     }
   }
 
-  /** Runs queries of a writing statement at another timestamp, without recording their scans. */
-  public <T> T at(TransactionalReader reader, Supplier<T> queries) {
+  /** Returns the reader for a scan of a table, given that of its query. */
+  public TransactionalReader readerOf(TableName table, TransactionalReader ofQuery) {
+    return pinned.getOrDefault(table, ofQuery);
+  }
+
+  /**
+   * Runs local queries of a writing statement at other timestamps, without recording their scans.
+   *
+   * @param exceptions the tables that have their own readers
+   */
+  public <T> T at(
+      TransactionalReader reader,
+      Map<TableName, TransactionalReader> exceptions,
+      Supplier<T> queries) {
     TransactionalReader current = forUpdate;
     TableReads record = recorded;
     forUpdate = reader;
+    pinned = exceptions;
     recorded = null;
     try {
       return queries.get();
     } finally {
       forUpdate = current;
+      pinned = Map.of();
       recorded = record;
     }
   }

@@ -23,9 +23,17 @@ public final class TableReads {
   /** More ranges of one table are replaced by the whole table, at the earliest timestamp. */
   private static final int RANGES_MAX = 1024;
 
-  private record Read(TransactionalReader reader, KeyRange rows) {}
+  private record Read(TransactionalReader reader, KeyRange rows) {
+    boolean overlaps(Read other) {
+      return rows.intersection(other.rows).isPresent();
+    }
+  }
 
   private final Map<TableName, List<Read>> byTable = new HashMap<>();
+
+  void addTable(TableName table) {
+    byTable.computeIfAbsent(table, absent -> new ArrayList<>());
+  }
 
   void add(TableName table, TransactionalReader reader, KeyRange rows) {
     List<Read> reads = byTable.computeIfAbsent(table, absent -> new ArrayList<>());
@@ -38,6 +46,7 @@ public final class TableReads {
   }
 
   void addAll(TableReads other) {
+    other.byTable.keySet().forEach(this::addTable);
     other.byTable.forEach(
         (table, reads) -> reads.forEach(read -> add(table, read.reader(), read.rows())));
   }
@@ -48,6 +57,11 @@ public final class TableReads {
 
   void clear() {
     byTable.clear();
+  }
+
+  /** Returns whether a table was a source, even if none of its rows was read. */
+  public boolean includes(TableName table) {
+    return byTable.containsKey(table);
   }
 
   /** Returns the reader of the first read of any table. */
@@ -61,6 +75,19 @@ public final class TableReads {
         .filter(read -> read.rows().contains(rowKey))
         .map(Read::reader)
         .min(BY_TIMESTAMP);
+  }
+
+  /** Returns for each table the reader of the first read that overlaps one of some later reads. */
+  public Map<TableName, TransactionalReader> firstOverlapping(TableReads later) {
+    Map<TableName, TransactionalReader> first = new HashMap<>();
+    later.byTable.forEach(
+        (table, again) ->
+            byTable.getOrDefault(table, List.of()).stream()
+                .filter(read -> again.stream().anyMatch(read::overlaps))
+                .map(Read::reader)
+                .min(BY_TIMESTAMP)
+                .ifPresent(reader -> first.put(table, reader)));
+    return first;
   }
 
   /** Returns the reader of the last read of a table. */

@@ -9,6 +9,7 @@ import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.session.TableReads;
 import io.arrowraft.table.Column;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;
 
 /**
@@ -47,7 +49,7 @@ final class ChangeExecution {
   }
 
   UpdateResult run(QueryRouter queries, Object[] parameters) {
-    context.reads().record(false);
+    TableReads sources = context.reads().record(false);
     try (RowStream rows = queries.execute(plan.source(), parameters, context)) {
       for (InternalRow row = rows.next(); row != null; row = rows.next()) {
         for (TargetRows target : targets) {
@@ -56,12 +58,10 @@ final class ChangeExecution {
       }
     }
     for (TargetRows target : targets) {
-      target
-          .writer()
-          .conflicts()
-          .requireSameSelection(
-              target.rows().keySet(),
-              reader -> context.reads().at(reader, () -> selection(target, queries, parameters)));
+      Supplier<Optional<Set<Bytes>>> selection = () -> selection(target, queries, parameters);
+      SourceConflicts conflicts = target.writer().conflicts();
+      conflicts.requireSameSelection(target.rows().keySet(), selection);
+      conflicts.requireSameSources(sources, target.rows().keySet(), selection);
     }
     // Children come first, so that a statement can delete rows together with their parents.
     targets.sort((a, b) -> Integer.compare(parentsAmongTargets(b), parentsAmongTargets(a)));

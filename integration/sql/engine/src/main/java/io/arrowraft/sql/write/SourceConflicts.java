@@ -5,6 +5,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.session.StatementReads;
 import io.arrowraft.sql.session.TableReads;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -59,11 +60,10 @@ record SourceConflicts(StatementContext context, TableName table) {
    * statement read them. This finds the rows that were deleted or no longer match, and those that
    * match because another table has changed.
    *
-   * @param selection returns the keys of the rows that the statement selects with a reader, or
-   *     empty if that cannot be repeated
+   * @param selection returns the keys of the rows that the statement selects, or empty if that
+   *     cannot be repeated
    */
-  void requireSameSelection(
-      Set<Bytes> selected, Function<TransactionalReader, Optional<Set<Bytes>>> selection) {
+  void requireSameSelection(Set<Bytes> selected, Supplier<Optional<Set<Bytes>>> selection) {
     TableReads reads = context.reads().ofEarlierStatements();
     Optional<TransactionalReader> last = reads.lastOf(table);
     if (last.isEmpty()) {
@@ -74,18 +74,44 @@ record SourceConflicts(StatementContext context, TableName table) {
             .flatMap(key -> reads.firstOf(table, key).stream())
             .min(TableReads.BY_TIMESTAMP)
             .orElse(last.get());
-    Set<Bytes> before = selection.apply(earlier).orElse(selected);
+    Set<Bytes> before = context.reads().at(earlier, Map.of(), selection).orElse(selected);
     if (before.equals(selected)) {
       return;
     }
     // A plan without locks may choose other rows for a LIMIT, so it is compared with itself.
-    Set<Bytes> now = selection.apply(context.reader()).orElseThrow();
+    Set<Bytes> now = context.reads().at(context.reader(), Map.of(), selection).orElseThrow();
     Set<Bytes> different = new HashSet<>(before);
     different.addAll(now);
     different.removeIf(key -> before.contains(key) && now.contains(key));
     if (different.stream()
         .flatMap(key -> reads.firstOf(table, key).stream())
         .anyMatch(reader -> TableReads.BY_TIMESTAMP.compare(reader, earlier) <= 0)) {
+      throw conflict();
+    }
+  }
+
+  /**
+   * Fails if an {@code UPDATE} or {@code DELETE} selects other rows because another table has
+   * changed since earlier statements read both. In {@code WHERE id IN (SELECT id FROM done)}, the
+   * earlier statement has looked up only the old ids, so its ranges do not include the new rows.
+   *
+   * @param sources what this statement has read without locks
+   */
+  void requireSameSources(
+      TableReads sources, Set<Bytes> selected, Supplier<Optional<Set<Bytes>>> selection) {
+    StatementReads reads = context.reads();
+    if (!reads.ofEarlierStatements().includes(table)) {
+      return;
+    }
+    Map<TableName, TransactionalReader> earlier =
+        reads.ofEarlierStatements().firstOverlapping(sources);
+    earlier.remove(table);
+    if (earlier.isEmpty()) {
+      return;
+    }
+    Set<Bytes> before = reads.at(context.reader(), earlier, selection).orElse(selected);
+    if (!before.equals(selected)
+        && !before.equals(reads.at(context.reader(), Map.of(), selection).orElseThrow())) {
       throw conflict();
     }
   }

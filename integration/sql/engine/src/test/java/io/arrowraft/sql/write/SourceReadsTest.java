@@ -141,6 +141,21 @@ class SourceReadsTest {
   }
 
   @Test
+  void failsIfAChangedSubquerySelectsARowThatWasNotLookedUpBefore() {
+    String condition = " FROM k WHERE id IN (SELECT id FROM done)";
+    String archive = "INSERT INTO archive SELECT id, v" + condition;
+    assertConflict(archive, "INSERT INTO done VALUES (2)", "DELETE" + condition);
+    String last = " FROM k WHERE id = (SELECT max(id) FROM done)";
+    assertConflict(
+        "INSERT INTO archive SELECT id, v" + last, "INSERT INTO done VALUES (2)", "DELETE" + last);
+
+    fill();
+    sql.run("INSERT INTO done VALUES (1)", "BEGIN", archive);
+    other.run("INSERT INTO done VALUES (9)", "UPDATE k SET v = 3 WHERE id = 2");
+    assertThat(sql.run("DELETE" + condition).affectedRows()).isOne();
+  }
+
+  @Test
   void failsIfTheSourceOfAnUpdateChangesBeforeItIsDeleted() {
     sql.run("INSERT INTO archive VALUES (0, 0)", "BEGIN");
     sql.run("UPDATE archive SET v = v + (SELECT sum(v) FROM k)");

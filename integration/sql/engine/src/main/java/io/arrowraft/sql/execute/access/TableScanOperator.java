@@ -177,7 +177,7 @@ public final class TableScanOperator extends LocalOperator {
 
   private TransactionalReader reader() {
     return timestamp.isEmpty()
-        ? run.reader()
+        ? run.context().reads().readerOf(table.tableName(), run.reader())
         : run.context().engine().client().snapshotAt(new Timestamp(timestamp.getAsLong()));
   }
 
