@@ -36,6 +36,7 @@ import org.apache.spark.sql.catalyst.expressions.RegExpExtractAll;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.TransformKeys;
 import org.apache.spark.sql.catalyst.expressions.TransformValues;
+import org.apache.spark.sql.catalyst.expressions.TypeOf;
 import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.expressions.WindowFunction;
 import org.apache.spark.sql.catalyst.expressions.With;
@@ -198,6 +199,9 @@ public final class ExpressionLimits {
   private Expression limit(Expression given) {
     if (given instanceof ConstantCall call) {
       return limit(call.inner());
+    } else if (given instanceof TypeOf) {
+      // It is constant although its argument is not, so a wrapper must not evaluate that.
+      return new Literal(given.eval(null), given.dataType());
     } else if (given instanceof Invoke call
         && call.targetObject() instanceof Literal target
         && target.value() instanceof ParseUrlEvaluator url

@@ -192,6 +192,12 @@ final class ExpressionLimitsTest {
   }
 
   @Test
+  void doesNotEvaluateTheArgumentOfTypeof() {
+    assertThat(sql.rows("SELECT typeof(id), upper(typeof(id / 0)), typeof(1 / 0) FROM range(1)"))
+        .containsExactly("bigint|DOUBLE|double");
+  }
+
+  @Test
   void doesNotCountValuesThatAreGarbage() {
     assertThat(sql.rows("SELECT sum(length(repeat('x', 100000 + id % 1))) FROM range(200)"))
         .containsExactly("20000000");
