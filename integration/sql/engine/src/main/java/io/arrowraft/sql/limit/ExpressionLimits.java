@@ -36,6 +36,7 @@ import org.apache.spark.sql.catalyst.expressions.RegExpExtractAll;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.TransformKeys;
 import org.apache.spark.sql.catalyst.expressions.TransformValues;
+import org.apache.spark.sql.catalyst.expressions.TryEval;
 import org.apache.spark.sql.catalyst.expressions.TypeOf;
 import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.expressions.WindowFunction;
@@ -268,7 +269,8 @@ public final class ExpressionLimits {
   private Expression call(Expression node, List<Expression> children) {
     double weight = children.stream().mapToDouble(this::weight).sum();
     boolean variable = ValueSizes.isVariable(node.dataType());
-    if (node instanceof HigherOrderFunction) {
+    if (node instanceof HigherOrderFunction
+        || (node instanceof TryEval && node.exists(part -> part instanceof LimitedExpression))) {
       unknownSizes |= variable;
       return new MeteredValue(node, false);
     } else if (PatternFunctions.implement(node)) {

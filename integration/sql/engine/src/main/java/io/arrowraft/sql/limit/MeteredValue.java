@@ -1,8 +1,10 @@
 package io.arrowraft.sql.limit;
 
+import io.arrowraft.sql.error.SqlException;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.HigherOrderFunction;
+import org.apache.spark.sql.catalyst.expressions.TryEval;
 import scala.collection.immutable.IndexedSeq;
 
 /**
@@ -33,7 +35,20 @@ public final class MeteredValue extends LimitedExpression {
     return share.hold(
         inner() instanceof HigherOrderFunction
             ? share.budget().collecting(() -> inner().eval(input))
-            : inner().eval(input));
+            : inner() instanceof TryEval attempt
+                ? orNull(attempt.child(), input)
+                : inner().eval(input));
+  }
+
+  /** Spark's {@code try_} functions would also turn an exceeded limit into NULL. */
+  private static Object orNull(Expression value, InternalRow input) {
+    try {
+      return value.eval(input);
+    } catch (SqlException ofServer) {
+      throw ofServer;
+    } catch (Exception invalidInput) {
+      return null;
+    }
   }
 
   /** A constant element is computed once, but collected many times. */

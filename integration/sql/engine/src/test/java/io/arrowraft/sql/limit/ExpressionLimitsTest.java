@@ -192,6 +192,19 @@ final class ExpressionLimitsTest {
   }
 
   @Test
+  void tryFunctionsDoNotHideALimit() {
+    for (String source : List.of("range(1)", "VALUES (0) AS t(id)")) {
+      String query = "SELECT string(try_to_binary(%s)) FROM " + source;
+      assertStoppedEarly(sql, query.formatted("repeat('x', 200000000 + id), 'utf-8'"));
+      sql.fails(
+          SqlError.INVALID_ARGUMENT,
+          query.formatted("regexp_replace(string(id), '(?<=a)b', ''), 'utf-8'"));
+      assertThat(sql.rows(query.formatted("repeat('x', 2 + id), 'hex'"))).containsExactly("NULL");
+      assertThat(sql.rows(query.formatted("repeat('4', 2 + id), 'hex'"))).containsExactly("D");
+    }
+  }
+
+  @Test
   void doesNotEvaluateTheArgumentOfTypeof() {
     assertThat(sql.rows("SELECT typeof(id), upper(typeof(id / 0)), typeof(1 / 0) FROM range(1)"))
         .containsExactly("bigint|DOUBLE|double");
