@@ -15,6 +15,7 @@ import org.apache.spark.sql.catalyst.expressions.MultiLikeBase;
 import org.apache.spark.sql.catalyst.expressions.RoundBase;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.StringRegexExpression;
+import org.apache.spark.sql.catalyst.expressions.aggregate.HyperLogLogPlusPlus;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 
@@ -26,6 +27,9 @@ import scala.collection.immutable.Seq;
 public final class ConstantCall extends LimitedExpression {
   private static final long serialVersionUID = 1;
 
+  /** Ten registers share two attributes, in each copy of the plan. */
+  private static final int REGISTER_BYTES = 128;
+
   private ConstantCall(Expression call) {
     super(call);
   }
@@ -36,8 +40,21 @@ public final class ConstantCall extends LimitedExpression {
       var entry = functions.lookupFunctionEntry(name).get();
       functions.dropFunction(name);
       functions.registerFunction(
-          name, entry._1(), arguments -> ofFunction(entry._2().apply(arguments), arguments));
+          name,
+          entry._1(),
+          arguments -> {
+            if (name.funcName().equals("approx_count_distinct") && arguments.size() == 2) {
+              chargeRegisters(HyperLogLogPlusPlus.validateDoubleLiteral(arguments.last()));
+            }
+            return ofFunction(entry._2().apply(arguments), arguments);
+          });
     }
+  }
+
+  /** HyperLogLog's constructor creates the columns of its buffer, before the plan is limited. */
+  private static void chargeRegisters(double relativeError) {
+    double registers = Math.pow(1.106 / relativeError, 2);
+    ValueBudget.current().charge(REGISTER_BYTES * registers, "approx_count_distinct");
   }
 
   private static Expression ofFunction(Expression call, Seq<Expression> arguments) {

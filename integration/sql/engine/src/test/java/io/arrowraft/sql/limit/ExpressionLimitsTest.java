@@ -192,6 +192,13 @@ final class ExpressionLimitsTest {
   }
 
   @Test
+  void chargesTheRegistersOfADistinctCountBeforeItCreatesThem() {
+    String query = "SELECT approx_count_distinct(id, %s) FROM range(3)";
+    assertThat(sql.rows(query.formatted("0.02"))).containsExactly("3");
+    assertStoppedEarly(sql, query.formatted("0.00001"));
+  }
+
+  @Test
   void tryFunctionsDoNotHideALimit() {
     for (String source : List.of("range(1)", "VALUES (0) AS t(id)")) {
       String query = "SELECT string(try_to_binary(%s)) FROM " + source;
