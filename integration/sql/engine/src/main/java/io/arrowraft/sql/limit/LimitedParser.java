@@ -1,10 +1,15 @@
 package io.arrowraft.sql.limit;
 
 import io.arrowraft.sql.error.SqlError;
+import java.util.List;
 import org.antlr.v4.runtime.ParserRuleContext;
+import org.apache.spark.sql.catalyst.expressions.BaseGroupingSets;
+import org.apache.spark.sql.catalyst.expressions.Cube;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Rollup;
 import org.apache.spark.sql.catalyst.parser.AbstractSqlParser;
 import org.apache.spark.sql.catalyst.parser.AstBuilder;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.GroupingAnalyticsContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.InlineTableContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.PredicateContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.PredicatedContext;
@@ -13,6 +18,9 @@ import org.apache.spark.sql.internal.SQLConf;
 
 /** Catalyst's parser, without the ways in which it would match a pattern while it parses. */
 public final class LimitedParser extends AbstractSqlParser {
+  /** The same limit as PostgreSQL's. */
+  private static final int GROUPING_SETS_MAX = 4096;
+
   private final AstBuilder builder;
 
   public LimitedParser() {
@@ -26,6 +34,22 @@ public final class LimitedParser extends AbstractSqlParser {
   @Override
   public AstBuilder astBuilder() {
     return builder;
+  }
+
+  /** Fails if the items of a {@code GROUP BY} expand to too many grouping sets. */
+  public static void checkGroupingSets(List<Expression> items) {
+    double sets = 1;
+    for (Expression item : items) {
+      if (item instanceof BaseGroupingSets grouping) {
+        int size = grouping.groupingSets().size();
+        sets *= item instanceof Cube ? Math.pow(2, size) : item instanceof Rollup ? size + 1 : size;
+      }
+    }
+    if (sets > GROUPING_SETS_MAX) {
+      throw SqlError.UNSUPPORTED.exception(
+          "GROUP BY has more than %d grouping sets. List only the needed ones in GROUPING SETS.",
+          GROUPING_SETS_MAX);
+    }
   }
 
   /** Builds plans from parse trees. */
@@ -42,6 +66,14 @@ public final class LimitedParser extends AbstractSqlParser {
           }
         }
       }
+      return parsed;
+    }
+
+    /** Catalyst expands a cube within {@code GROUPING SETS} while it parses. */
+    @Override
+    public BaseGroupingSets visitGroupingAnalytics(GroupingAnalyticsContext node) {
+      BaseGroupingSets parsed = super.visitGroupingAnalytics(node);
+      checkGroupingSets(List.of((Expression) parsed));
       return parsed;
     }
 

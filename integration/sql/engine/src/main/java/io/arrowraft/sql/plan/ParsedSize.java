@@ -4,6 +4,7 @@ import static io.arrowraft.spark.extensions.catalyst.Trees.list;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.limit.LimitedParser;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Locale;
@@ -90,6 +91,7 @@ final class ParsedSize {
     } else if (node instanceof SubqueryExpression subquery) {
       size = of(subquery.plan(), depth);
     } else if (node instanceof LogicalPlan plan) {
+      LimitedParser.checkGroupingSets(list(plan.expressions()));
       for (Expression expression : list(plan.expressions())) {
         size += of(expression, depth);
       }

@@ -199,6 +199,22 @@ final class ExpressionLimitsTest {
   }
 
   @Test
+  void rejectsTooManyGroupingSetsBeforeItExpandsThem() {
+    String query = "SELECT count(*) FROM range(1) GROUP BY ";
+    assertThat(sql.rows(query + "CUBE(id, id + 1), ROLLUP(id + 2)")).hasSize(8);
+    String columns = String.join(", ", Collections.nCopies(40, "id"));
+    for (String grouping :
+        List.of(
+            "CUBE(#)",
+            "# WITH CUBE",
+            "GROUPING SETS (CUBE(#))",
+            "ROLLUP(#), ROLLUP(#), ROLLUP(#), ROLLUP(#), ROLLUP(#)")) {
+      assertThat(sql.fails(SqlError.UNSUPPORTED, query + grouping.replace("#", columns)))
+          .contains("4096 grouping sets");
+    }
+  }
+
+  @Test
   void tryFunctionsDoNotHideALimit() {
     for (String source : List.of("range(1)", "VALUES (0) AS t(id)")) {
       String query = "SELECT string(try_to_binary(%s)) FROM " + source;
