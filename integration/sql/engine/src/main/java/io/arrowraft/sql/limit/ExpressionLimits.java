@@ -122,6 +122,8 @@ public final class ExpressionLimits {
 
   /** Limits all calls of a resolved expression. */
   public static Expression applyEverywhere(Expression resolved) {
+    // Each level of nested constant arguments doubles the number of these calls.
+    ValueBudget.current().checkCancelled();
     ExpressionLimits limits = new ExpressionLimits(true);
     Expression limited = limits.limit(resolved);
     limits.chargeConstants();

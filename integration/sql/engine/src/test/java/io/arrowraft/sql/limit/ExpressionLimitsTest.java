@@ -378,6 +378,12 @@ final class ExpressionLimitsTest {
   }
 
   @Test
+  void timeoutInterruptsNestedConstantArguments() {
+    sql.run("SET max_execution_time = 200");
+    sql.fails(SqlError.STATEMENT_TIMEOUT, "SELECT " + "round(0, ".repeat(40) + 0 + ")".repeat(40));
+  }
+
+  @Test
   void timeoutInterruptsOneExpression() {
     sql.run("SET max_execution_time = 200");
     for (String query :
