@@ -36,6 +36,8 @@ import org.apache.spark.sql.catalyst.expressions.RegExpExtractAll;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.TransformKeys;
 import org.apache.spark.sql.catalyst.expressions.TransformValues;
+import org.apache.spark.sql.catalyst.expressions.TryEval;
+import org.apache.spark.sql.catalyst.expressions.TypeOf;
 import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.expressions.WindowFunction;
 import org.apache.spark.sql.catalyst.expressions.With;
@@ -120,6 +122,8 @@ public final class ExpressionLimits {
 
   /** Limits all calls of a resolved expression. */
   public static Expression applyEverywhere(Expression resolved) {
+    // Each level of nested constant arguments doubles the number of these calls.
+    ValueBudget.current().checkCancelled();
     ExpressionLimits limits = new ExpressionLimits(true);
     Expression limited = limits.limit(resolved);
     limits.chargeConstants();
@@ -198,6 +202,9 @@ public final class ExpressionLimits {
   private Expression limit(Expression given) {
     if (given instanceof ConstantCall call) {
       return limit(call.inner());
+    } else if (given instanceof TypeOf) {
+      // It is constant although its argument is not, so a wrapper must not evaluate that.
+      return new Literal(given.eval(null), given.dataType());
     } else if (given instanceof Invoke call
         && call.targetObject() instanceof Literal target
         && target.value() instanceof ParseUrlEvaluator url
@@ -264,7 +271,8 @@ public final class ExpressionLimits {
   private Expression call(Expression node, List<Expression> children) {
     double weight = children.stream().mapToDouble(this::weight).sum();
     boolean variable = ValueSizes.isVariable(node.dataType());
-    if (node instanceof HigherOrderFunction) {
+    if (node instanceof HigherOrderFunction
+        || (node instanceof TryEval && node.exists(part -> part instanceof LimitedExpression))) {
       unknownSizes |= variable;
       return new MeteredValue(node, false);
     } else if (PatternFunctions.implement(node)) {

@@ -192,6 +192,48 @@ final class ExpressionLimitsTest {
   }
 
   @Test
+  void chargesTheRegistersOfADistinctCountBeforeItCreatesThem() {
+    String query = "SELECT approx_count_distinct(id, %s) FROM range(3)";
+    assertThat(sql.rows(query.formatted("0.02"))).containsExactly("3");
+    assertStoppedEarly(sql, query.formatted("0.00001"));
+  }
+
+  @Test
+  void rejectsTooManyGroupingSetsBeforeItExpandsThem() {
+    String query = "SELECT count(*) FROM range(1) GROUP BY ";
+    assertThat(sql.rows(query + "CUBE(id, id + 1), ROLLUP(id + 2)")).hasSize(8);
+    String columns = String.join(", ", Collections.nCopies(40, "id"));
+    for (String grouping :
+        List.of(
+            "CUBE(#)",
+            "# WITH CUBE",
+            "GROUPING SETS (CUBE(#))",
+            "ROLLUP(#), ROLLUP(#), ROLLUP(#), ROLLUP(#), ROLLUP(#)")) {
+      assertThat(sql.fails(SqlError.UNSUPPORTED, query + grouping.replace("#", columns)))
+          .contains("4096 grouping sets");
+    }
+  }
+
+  @Test
+  void tryFunctionsDoNotHideALimit() {
+    for (String source : List.of("range(1)", "VALUES (0) AS t(id)")) {
+      String query = "SELECT string(try_to_binary(%s)) FROM " + source;
+      assertStoppedEarly(sql, query.formatted("repeat('x', 200000000 + id), 'utf-8'"));
+      sql.fails(
+          SqlError.INVALID_ARGUMENT,
+          query.formatted("regexp_replace(string(id), '(?<=a)b', ''), 'utf-8'"));
+      assertThat(sql.rows(query.formatted("repeat('x', 2 + id), 'hex'"))).containsExactly("NULL");
+      assertThat(sql.rows(query.formatted("repeat('4', 2 + id), 'hex'"))).containsExactly("D");
+    }
+  }
+
+  @Test
+  void doesNotEvaluateTheArgumentOfTypeof() {
+    assertThat(sql.rows("SELECT typeof(id), upper(typeof(id / 0)), typeof(1 / 0) FROM range(1)"))
+        .containsExactly("bigint|DOUBLE|double");
+  }
+
+  @Test
   void doesNotCountValuesThatAreGarbage() {
     assertThat(sql.rows("SELECT sum(length(repeat('x', 100000 + id % 1))) FROM range(200)"))
         .containsExactly("20000000");
@@ -333,6 +375,12 @@ final class ExpressionLimitsTest {
             sql.rows(
                 "SELECT parse_url(u, 'QUERY', 'b'), parse_url(u, 'QUERY', 'c'), parse_url(u, 'HOST', 'b') FROM VALUES ('http://h/?a=1&b=2') AS t(u)"))
         .containsExactly("2|NULL|NULL");
+  }
+
+  @Test
+  void timeoutInterruptsNestedConstantArguments() {
+    sql.run("SET max_execution_time = 200");
+    sql.fails(SqlError.STATEMENT_TIMEOUT, "SELECT " + "round(0, ".repeat(40) + 0 + ")".repeat(40));
   }
 
   @Test
