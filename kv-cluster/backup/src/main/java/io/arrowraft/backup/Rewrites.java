@@ -28,15 +28,9 @@ record Rewrites(List<KeyRange> ranges) {
   /** Adds the imports of Arrowraft's client that were running at a timestamp. */
   Rewrites andImportsAt(AsyncClient client, Timestamp at) {
     List<KeyRange> all = new ArrayList<>(ranges);
-    new ClusterReader(client, () -> {})
-        .scanPrefix(ImportMarker.PREFIX, at)
-        .forEachRemaining(
-            stored -> {
-              ImportMarker marker = ImportMarker.decode(stored);
-              if (marker.expiresAtMillis() >= at.physicalMillis()) {
-                all.add(Memcomparable.encode(marker.range()));
-              }
-            });
+    for (ImportMarker marker : client.await(ImportMarker.runningAt(client.snapshotAt(at)))) {
+      all.add(Memcomparable.encode(marker.range()));
+    }
     return new Rewrites(all);
   }
 
