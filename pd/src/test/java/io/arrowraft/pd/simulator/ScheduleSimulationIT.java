@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
@@ -31,6 +32,7 @@ class ScheduleSimulationIT {
   /** Maximum ratio of actual moves to the minimum number required. */
   private static final double EXCESS_MAX = 1.2;
 
+  @Tag("nightly")
   @Test
   void fillsNewStoresEvenlyWithin20PercentOfMinimumDataMoved(TestReporter reporter) {
     int joining = 4;
@@ -52,6 +54,7 @@ class ScheduleSimulationIT {
     assertThat(spread(leaders(cluster, STORES))).isLessThan(0.01);
   }
 
+  @Tag("nightly")
   @Test
   void replacesLostStoresEvenlyWithin20PercentOfMinimumMoves(TestReporter reporter) {
     SchedulingSimulator cluster = new SchedulingSimulator(2, STORES);
