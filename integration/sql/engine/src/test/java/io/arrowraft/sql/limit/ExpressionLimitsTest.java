@@ -64,7 +64,7 @@ final class ExpressionLimitsTest {
           "transform(sequence(z, 2000), x -> repeat('x', 100000 + x))",
           "transform(sequence(z, 5000), x -> transform(sequence(z, 5000), y -> x + y))",
           "zip_with(sequence(z, 2000), array(), (x, y) -> space(100000))",
-          "transform_values(map_from_arrays(sequence(z, 2000), sequence(z, 2000)), (k, v) -> space(100000))",
+          "map_values(transform_values(map_from_arrays(sequence(z, 2000), sequence(z, 2000)), (k, v) -> space(100000)))",
           "aggregate(sequence(z, 27), 'x', (all, x) -> concat(all, all))",
           "aggregate(sequence(z, 27), array(1), (all, x) -> flatten(array(all, all)))");
 
