@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions.workarounds;
 
-import io.arrowraft.spark.TikvTableCatalog;
+import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.KeyValueView;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.extensions.catalyst.Trees;
@@ -70,7 +70,7 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
     return node instanceof DataSourceV2Relation relation
         && (relation.table() instanceof TikvTable
             || relation.table() instanceof KeyValueView
-            || relation.catalog().exists(TikvTableCatalog.class::isInstance));
+            || relation.catalog().exists(ConnectorCatalog.class::isInstance));
   }
 
   private static LogicalPlan tagged(LogicalPlan node) {
