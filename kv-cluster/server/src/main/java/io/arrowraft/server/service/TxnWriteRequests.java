@@ -49,12 +49,6 @@ import java.util.function.Function;
 
 /** Handles transactional requests that may write, such as prewrite, commit and rollback. */
 final class TxnWriteRequests {
-  /**
-   * How far a trusted client can commit below a read that does not seal its timestamp. It limits
-   * the timestamps that a store fetches for such clients to about ten per second.
-   */
-  private static final long TRUSTED_SEAL_LAG_MILLIS = 100;
-
   private final RequestGate gate;
   private final RequestResponder responder;
   private final TxnCommands commands;
@@ -110,7 +104,9 @@ final class TxnWriteRequests {
   }
 
   /**
-   * Runs a command that prewrites, so that its locks cannot commit below a read that missed them.
+   * Runs a command that prewrites, so that its locks cannot commit below a change query that missed
+   * them. The locks of a restricted client cannot commit below any such read. That costs a request
+   * to the placement driver, on which the writes of other clients must not depend.
    */
   private CompletionStage<TxnResult<Prewrite.Result>> aboveReads(
       RegionContext region,
@@ -124,8 +120,8 @@ final class TxnWriteRequests {
         .thenCompose(sync::ensure)
         .thenCompose(
             synced ->
-                restricted || prewrite.commitMode().isTwoPhase()
-                    ? sync.sealReads(prewrite.startTs(), restricted ? 0 : TRUSTED_SEAL_LAG_MILLIS)
+                restricted
+                    ? sync.sealReads(prewrite.startTs())
                     : CompletableFuture.completedFuture(null))
         .thenCompose(ready -> commands.submit(region, command, request.getSerializedSize(), call))
         .whenComplete((result, failure) -> withdraw.run());

@@ -76,15 +76,10 @@ public final class TimestampSync {
   /**
    * Seals the timestamps of the reads so far, before a prewrite. The maximum read timestamp cannot
    * be sealed itself, because a client may have read in the future.
-   *
-   * @param lagMillis how far the sealed timestamp may remain behind those reads
    */
-  public CompletionStage<Void> sealReads(long startTs, long lagMillis) {
-    long sealedTs = memoryLocks.sealedTs();
+  public CompletionStage<Void> sealReads(long startTs) {
     long readTs = memoryLocks.maxTimestamp();
-    boolean covered =
-        !Timestamps.isAfter(readTs, Timestamps.max(sealedTs, startTs))
-            || Timestamps.physicalMillis(readTs) - Timestamps.physicalMillis(sealedTs) < lagMillis;
+    boolean covered = isSealed(readTs) || !Timestamps.isAfter(readTs, startTs);
     return covered ? CompletableFuture.completedFuture(null) : sealNow();
   }
 

@@ -153,13 +153,13 @@ class BackdatedCommitsTest {
   }
 
   @Test
-  void rejectsCommitFarBelowAnOrdinaryRead() {
+  void prewriteAfterAnOrdinaryReadDoesNotNeedThePlacementDriver() {
     long read = Timestamps.of(100, 0);
     store.placementTimestamp().set(read);
     store.get("k", read);
-    lock(Path.TWO_PHASE);
+    store.stopPlacementDriver();
 
-    assertThat(commit("k", BACKDATED).hasCommitTsExpired()).isTrue();
+    assertThat(send(prewriteOfKey())).isEqualTo(PrewriteResponse.getDefaultInstance());
   }
 
   @Test
