@@ -17,8 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills each store in turn with SIGKILL while this process writes and records the history. */
+@Tag("nightly")
 class KillIT {
   private static final int STORES = 3;
+  private static final int ROUNDS = 3;
 
   private static final FaultLoad.WorkerCounts SHAPE = new FaultLoad.WorkerCounts("kill", 2, 2, 2);
 
@@ -28,17 +30,7 @@ class KillIT {
   @TempDir private Path data;
 
   @Test
-  void noAcknowledgedWriteIsLostWhileEachStoreIsKilledInTurn() throws Exception {
-    killEachStore(1);
-  }
-
-  @Test
-  @Tag("nightly")
   void noAcknowledgedWriteIsLostOverRepeatedRoundsOfKills() throws Exception {
-    killEachStore(3);
-  }
-
-  private void killEachStore(int rounds) throws Exception {
     int[] ports = LocalCluster.freePorts(STORES + 1);
     try (LocalCluster cluster =
             LocalCluster.start(data, STORES, ports[0], ports[1], "--split-size=1");
@@ -53,7 +45,7 @@ class KillIT {
       FaultLoad load = new FaultLoad(SHAPE, List.of(client));
       load.start();
       try {
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < ROUNDS; round++) {
           for (int store = 1; store <= STORES; store++) {
             killAndAwaitRecovery(cluster, stores, load, store, addresses(ports), round == 0);
           }
@@ -62,7 +54,7 @@ class KillIT {
         load.stop();
       }
       System.out.printf(
-          "%d kills, %d regions; %s%n", rounds * STORES, stores.regions().size(), load.describe());
+          "%d kills, %d regions; %s%n", ROUNDS * STORES, stores.regions().size(), load.describe());
 
       assertThat(load.verify()).isEmpty();
       assertThat(load.longestGaps())
