@@ -33,9 +33,9 @@ class SparkPlansIT extends SparkClusterTestBase {
   @Tag("newest-spark")
   void floorAndCeilOfHugeDoubleFailOnlyIfTheyDoWithoutPushdown() {
     for (String function : List.of("floor", "ceil")) {
-      String filter = function + "(CAST(n_nationkey AS DOUBLE) * 1e300) > 0";
-      assertThat(countOrError(read("tpch.nation", Map.of()).where(filter)))
-          .isEqualTo(countOrError(read("tpch.nation", PUSH_NOTHING).where(filter)));
+      String filter = function + "(CAST(o_custkey AS DOUBLE) * 1e300) > 0";
+      assertThat(countOrError(read("tpch.orders", Map.of()).where(filter)))
+          .isEqualTo(countOrError(read("tpch.orders", PUSH_NOTHING).where(filter)));
     }
   }
 
