@@ -80,7 +80,6 @@ class ChunkPlacementIT {
       assertThat(onLeader.statistics().replicaRegions()).isZero();
 
       moveAllReplicas(cluster);
-      awaitChunks("chunks on a new replica");
       assertThat(scan(ReplicaRouting.Replica.AUTO).sum()).isEqualTo(routed.sum());
       cluster.check();
     }
@@ -125,7 +124,10 @@ class ChunkPlacementIT {
                 .map(String::valueOf));
   }
 
-  /** Replaces each replica with one on the store that has none. */
+  /**
+   * Replaces each replica with one on the store that has none, and requires chunks after each move.
+   * The report of a removed replica's chunks is sent only once, so a further move can lose it.
+   */
   private void moveAllReplicas(EmbeddedCluster cluster) {
     for (Peer old : region().peers()) {
       ConditionPoller.awaitCondition(
@@ -145,6 +147,7 @@ class ChunkPlacementIT {
                         addOperator(cluster, MOVE.formatted(region.id(), old.getStoreId(), free)))
                 .or(() -> Optional.of("a move is in progress"));
           });
+      awaitChunks("chunks after the move of peer " + old.getId());
     }
   }
 
