@@ -308,7 +308,10 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
       Path path = directory.resolve(file.name());
       byte[] intact = Files.readAllBytes(path);
       byte[] corrupt = intact.clone();
-      corrupt[corrupt.length / 2] ^= 1;
+      // A single bit can change a compressed stream without changing its contents.
+      for (int i = 0; i < Integer.BYTES; i++) {
+        corrupt[corrupt.length / 2 + i] = (byte) ~corrupt[corrupt.length / 2 + i];
+      }
       Files.write(path, corrupt);
       assertThatThrownBy(() -> restore(point(at), NEWEST)).hasMessageContaining("is corrupt");
       Files.delete(path);
