@@ -100,6 +100,7 @@ archive_is_intact() {
 
 # Creates the class archive with a training run, so that cluster processes start with much less CPU time.
 train() {
+  printf 'arrowraft: Creating the class archive for faster startup, once for Java %s.\n' "$java_build" >&2
   # shellcheck disable=SC2086 # word splitting of the options is intended
   if "$java" $jvm $compiler "$make_archive=$archive.$$" -XX:+UseSerialGC -Dlog4j2.level=ERROR \
     "-Djava.io.tmpdir=${archive%/*}" "-XX:ErrorFile=$archive.crash" \
@@ -111,6 +112,14 @@ train() {
     rm -f "$archive.$$"
     printf 'arrowraft: Failed to create the class archive, so startup will be slower. See %s\n' "$archive.log" >&2
   fi
+}
+
+# Tests whether the command after $1 starts servers, and the class archive is missing or older than the file $1.
+needs_archive() {
+  case "${2:-} ${3:-}" in
+    up\ * | pd\ * | store\ run) ! [ "$archive" -nt "$1" ] && mkdir -p "${archive%/*}" 2>/dev/null && [ -w "${archive%/*}" ] ;;
+    *) false ;;
+  esac
 }
 
 # Tests whether a command does sustained work itself, as opposed to exiting quickly or only supervising other processes.

@@ -29,6 +29,12 @@
   <build>
     <plugins>
       <plugin>
+        <!-- All remaining modules wait for this one, so its tests can use both cores. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration><forkCount>2</forkCount></configuration>
+      </plugin>
+      <plugin>
         <!-- The protocol modules use the test fixtures of this module. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

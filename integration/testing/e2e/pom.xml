@@ -21,7 +21,6 @@
     <!-- These tests spend much of their time waiting. Each JVM has its own shared cluster and Spark session. -->
     <e2e.forks>2</e2e.forks>
     <newest.spark.tags>newest-spark</newest.spark.tags>
-    <newest.spark.forks>1</newest.spark.forks>
   </properties>
 
   <dependencies>
@@ -105,7 +104,6 @@
             <configuration>
               <includes>**/spark/*IT.java,**/spark/*Test.java</includes>
               <groups>${newest.spark.tags}</groups>
-              <forkCount>${newest.spark.forks}</forkCount>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
               <classpathDependencyExcludes>org.apache.spark:*</classpathDependencyExcludes>
               <additionalClasspathDependencies>
@@ -129,7 +127,6 @@
       <properties>
         <!-- That class path has no Spark Connect server. -->
         <newest.spark.tags>!spark-connect</newest.spark.tags>
-        <newest.spark.forks>${e2e.forks}</newest.spark.forks>
       </properties>
       <build>
         <plugins>

@@ -139,9 +139,11 @@ class TikvSparkTest extends JavaDataFrameSuiteBase {
             "SELECT count(DISTINCT flag), stddev(price) FROM shop.shop.lines")) {
       pushDown(true);
       Dataset<Row> pushed = spark().sql(query);
-      pushed.collectAsList();
+      List<Row> rows = pushed.collectAsList();
       pushDown(false);
-      assertDataFrameNoOrderEquals(spark().sql(query), pushed);
+      Dataset<Row> expected = spark().sql(query);
+      assertThat(pushed.schema()).as(query).isEqualTo(expected.schema());
+      assertThat(rows).as(query).containsExactlyInAnyOrderElementsOf(expected.collectAsList());
     }
   }
 

@@ -27,6 +27,8 @@ public final class LocalCluster implements AutoCloseable {
 
   private static final Pattern SQL_PORT = Pattern.compile("sql: mysql .*--port (\\d+)");
 
+  private static boolean hasClassArchive;
+
   private final int pdPort;
   private final Process process;
   private final List<String> output = new ArrayList<>();
@@ -119,8 +121,16 @@ public final class LocalCluster implements AutoCloseable {
     return cluster;
   }
 
-  public static Path launcher() {
-    return Path.of(System.getProperty("arrowraft.home")).resolve("arrowraft");
+  /** Returns the launcher of this source tree, with its class archive ready. */
+  public static synchronized Path launcher() {
+    Path home = Path.of(System.getProperty("arrowraft.home"));
+    Path launcher = home.resolve("arrowraft");
+    if (!hasClassArchive) {
+      // Otherwise, the first server would create the archive within the timeout of its start.
+      Program.run(home.resolve("integration/cli/target"), launcher, "pd", "--help");
+      hasClassArchive = true;
+    }
+    return launcher;
   }
 
   /**

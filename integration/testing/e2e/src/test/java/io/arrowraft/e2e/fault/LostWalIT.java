@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Simulates an operator who deletes the write-ahead logs with {@code find DATA -name '*.log'
  * -delete}.
  */
+@Tag("nightly")
 class LostWalIT {
   private static final int WRITES = 20;
   private static final int EXIT_DATA_LOST = 8;

@@ -12,6 +12,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,9 +149,19 @@ class SparkQueryResultsIT extends SparkClusterTestBase {
     return failures;
   }
 
+  @Test
+  void resultsMatchInMemoryTables() {
+    compareWithMemory("true", "America/New_York");
+  }
+
+  @Tag("nightly")
   @ParameterizedTest
-  @CsvSource({"true,UTC", "true,America/New_York", "false,Asia/Kolkata"})
-  void resultsMatchInMemoryTables(String ansi, String zone) {
+  @CsvSource({"true,UTC", "false,Asia/Kolkata"})
+  void resultsMatchInMemoryTablesWithOtherSettings(String ansi, String zone) {
+    compareWithMemory(ansi, zone);
+  }
+
+  private void compareWithMemory(String ansi, String zone) {
     disableCodegen();
     set("spark.sql.ansi.enabled", ansi);
     set("spark.sql.session.timeZone", zone);

@@ -15,6 +15,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class StandaloneJarIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void readsTableWithOnlySparkAndConnectorJar(SharedTestCluster cluster) throws Exception {
     TestTable table =

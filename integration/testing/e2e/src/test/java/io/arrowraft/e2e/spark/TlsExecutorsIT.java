@@ -33,6 +33,7 @@ class TlsExecutorsIT {
 
   @TempDir private Path directory;
 
+  @Tag("nightly")
   @Test
   @Tag("spark-connect")
   void tablesAreReadWithCertificates() throws IOException {
