@@ -176,6 +176,9 @@ final class GroupingRules {
     if (node instanceof Sort && node.childrenResolved()) {
       list(node.expressions())
           .forEach(e -> missing.addAll(Trees.nodes(e, UnresolvedAttribute.class)));
+      // Catalyst may not have tried a name yet, and a selected alias hides the columns of FROM.
+      missing.removeIf(
+          name -> node.resolveChildren(name.nameParts(), SQLConf.get().resolver()).isDefined());
     }
     LogicalPlan widened =
         used.isEmpty() && missing.isEmpty() ? node : alsoGroupBelow(node, used, missing);

@@ -32,9 +32,14 @@ class RouteDifferentialIT {
           session, "(SELECT s, count(*) FROM t GROUP BY s) INTERSECT (SELECT s, id FROM t)", false);
       comparison.compare(
           session, "SELECT min(id), floor(avg(id) * 4) * 1e0, min(s) LIKE max(s) FROM t", false);
+      comparison.compare(
+          session,
+          "SELECT a.id AS s, floor(avg(a.id) * 4) * 1e0, count(*) FILTER (WHERE b.id <= 1.5)"
+              + " FROM t a JOIN t b ON a.id = b.id GROUP BY a.id ORDER BY s",
+          true);
     }
     assertThat(comparison.differences()).isEmpty();
-    assertThat(comparison.nonEmpty()).isEqualTo(2);
+    assertThat(comparison.nonEmpty()).isEqualTo(3);
   }
 
   @Test
