@@ -1,5 +1,6 @@
 package io.arrowraft.embedded;
 
+import io.arrowraft.client.internal.txn.SnapshotReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -418,6 +419,56 @@ class StoreGrantsIT {
 
     assertThat(read(admin, keyIn(own, 4))).isEmpty();
     assertThat(read(admin, keyIn(other, 4))).isPresent();
+  }
+
+  @Test
+  void readerDoesNotBypassASecondPrimaryKeyWithTheSameStartTimestamp() {
+    Table<Row> table = create(adminDatabase, "twice.t");
+    grant("twice", "", ALL);
+    RawTransaction decoy = begin(client, keyIn(table, 3));
+    RawTransaction backdated = new RawTransaction(client, decoy.startTs(), keyIn(table, 4));
+    for (RawTransaction each : List.of(decoy, backdated)) {
+      each.prewrite(each.primary(), request -> request.setMinCommitTs(each.startTs() + 1));
+    }
+    long commit = now().value();
+
+    ChangeRange changes =
+        ChangeRange.state(decoy.primary(), backdated.primary().next(), now());
+    assertThat(admin.await(admin.transactions().changes(changes)).changes()).isEmpty();
+
+    assertThat(backdated.commit(backdated.primary(), commit).hasCommitTsExpired()).isTrue();
+    List.of(decoy, backdated).forEach(each -> each.rollBack(each.primary()));
+  }
+
+  @Test
+  void forgedLockDoesNotMakeAReaderMisjudgeTheLocksOfAnotherUser() {
+    Table<Row> own = create(adminDatabase, "misled.own");
+    Table<Row> other = create(adminDatabase, "misled.other");
+    grant("misled", "own", ALL);
+
+    // The forged transaction is running, and the real one has committed.
+    RawTransaction committed = begin(admin, keyIn(other, 3));
+    committed.prewrite(committed.primary(), request -> request);
+    committed.prewrite(keyIn(other, 4), request -> request);
+    committed.commit(committed.primary(), now().value());
+    RawTransaction forged = new RawTransaction(client, committed.startTs(), keyIn(own, 3));
+    forged.prewrite(forged.primary(), request -> request.setMinCommitTs(committed.startTs() + 1));
+    SnapshotReader reader = admin.snapshotAt(now());
+    assertThat(admin.await(reader.get(forged.primary()))).isEmpty();
+    assertThat(admin.await(reader.get(keyIn(other, 4)))).isPresent();
+    forged.rollBack(forged.primary());
+
+    // The forged transaction is large and has committed, and the real one is running.
+    RawTransaction running = begin(admin, keyIn(other, 5));
+    running.prewrite(running.primary(), request -> request.setMinCommitTs(running.startTs() + 1));
+    forged = new RawTransaction(client, running.startTs(), keyIn(own, 5));
+    forged.prewrite(forged.primary(), request -> request);
+    forged.prewrite(keyIn(own, 6), request -> request.setTxnSize(10_000));
+    forged.commit(forged.primary(), now().value());
+    reader = admin.snapshotAt(now());
+    assertThat(admin.await(reader.get(keyIn(own, 6)))).isPresent();
+    assertThat(admin.await(reader.get(running.primary()))).isEmpty();
+    running.rollBack(running.primary());
   }
 
   @Test

@@ -80,6 +80,13 @@ public interface GrantAuthority {
   CompletableFuture<OptionalLong> decide(Bytes primary, long startTs);
 
   /**
+   * Checks a transaction at its primary key, and pushes it past a reader's timestamp if possible.
+   *
+   * @param callerTs the read timestamp, or 0 for none
+   */
+  CompletableFuture<LockStatus> status(Bytes primary, long startTs, long callerTs);
+
+  /**
    * Checks the transaction that has locked a key, as a client does that has encountered the lock.
    * If the lock no longer exists, the state is {@code ALIVE}.
    *

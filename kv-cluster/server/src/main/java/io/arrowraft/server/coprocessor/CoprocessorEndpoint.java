@@ -1,5 +1,6 @@
 package io.arrowraft.server.coprocessor;
 
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.coprocessor.engine.ExecutionLimits;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanCodec;
@@ -76,7 +77,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       CoprocessorCounters counters,
       ColumnarTier columnar,
       ChunkLocator chunks,
-      FlowController flow) {}
+      FlowController flow, GrantGuard grants) {}
 
   /**
    * A request to execute.
@@ -381,7 +382,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                         "The request needs at least one key range, and its ranges must be ascending"
                             + " and must not overlap."));
     ReadView view =
-        ReadViews.of(request.getContext(), request.getStartTs())
+        ReadViews.of(request.getContext(), request.getStartTs(), wiring.grants())
             .orElseThrow(
                 () ->
                     new PlanRejectedException(

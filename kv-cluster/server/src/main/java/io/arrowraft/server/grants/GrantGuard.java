@@ -1,5 +1,6 @@
 package io.arrowraft.server.grants;
 
+import io.arrowraft.storage.mvcc.ReadView;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -61,10 +62,17 @@ public final class GrantGuard {
 
   private final GrantAuthority authority;
   private final EventLoop timers;
+  private final ReadView.Verifier lockVerifier;
 
   public GrantGuard(GrantAuthority authority, EventLoop timers) {
     this.authority = authority;
     this.timers = timers;
+    this.lockVerifier = authority == null ? ReadView.Verifier.NONE : new VerifiedLocks(authority);
+  }
+
+  /** Returns the verifier of the locks that a read claims to have resolved. */
+  public ReadView.Verifier lockVerifier() {
+    return lockVerifier;
   }
 
   /** Returns the authority if grants apply to the caller. */

@@ -1,5 +1,6 @@
 package io.arrowraft.server.service;
 
+import io.arrowraft.server.grants.GrantGuard;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.arrowraft.keys.Bytes;
@@ -57,6 +58,7 @@ final class ChangeRequests {
   private final MemoryLocks memoryLocks;
   private final TimestampSync sync;
   private final RecentChanges recent;
+  private final GrantGuard grants;
 
   ChangeRequests(
       RequestGate gate,
@@ -64,13 +66,14 @@ final class ChangeRequests {
       SnapshotReads reads,
       MemoryLocks memoryLocks,
       TimestampSync sync,
-      RecentChanges recent) {
+      RecentChanges recent, GrantGuard grants) {
     this.gate = gate;
     this.responder = responder;
     this.reads = reads;
     this.memoryLocks = memoryLocks;
     this.sync = sync;
     this.recent = recent;
+    this.grants = grants;
   }
 
   RpcService bind(SlowLog slow, MemoryGuard memory) {
@@ -88,7 +91,7 @@ final class ChangeRequests {
           RegionContext region = gate.admit(request, request.getContext(), call);
           ChangeReads.Request wanted = wanted(request);
           ReadView view =
-              ReadViews.of(request.getContext(), request.getVersion())
+              ReadViews.of(request.getContext(), request.getVersion(), grants)
                   .orElseThrow(
                       () ->
                           new InvalidStoreRequestException(

@@ -173,7 +173,7 @@ public final class StoreServices implements AutoCloseable {
     this.services =
         List.of(
             tikv.bind(activity, memory, batchStreams, served.grants()),
-            new ChangeRequests(gate, responder, reads, memoryLocks, sync, recentChanges)
+            new ChangeRequests(gate, responder, reads, memoryLocks, sync, recentChanges, served.grants())
                 .bind(activity.slowLog(), memory),
             activity.service(environment.loops().newPool("activity", 1, ACTIVITY_REQUESTS_MAX)));
   }
@@ -208,7 +208,7 @@ public final class StoreServices implements AutoCloseable {
             counters,
             columnar,
             new ChunkLocator(columnar, served.otherStores(), timers, environment.time()),
-            flow),
+            flow, served.grants()),
         activity.queries(),
         config);
   }

@@ -302,13 +302,13 @@ final class TxnReadRequests {
    * Returns the read view. If commit timestamps are needed, locks must be resolved rather than read
    * through, because a lock has no commit timestamp.
    */
-  private static ReadView view(Context context, long version, boolean needCommitTs) {
+  private ReadView view(Context context, long version, boolean needCommitTs) {
     ReadView view = view(context, version);
     return needCommitTs ? view.withoutAccessLocks() : view;
   }
 
-  private static ReadView view(Context context, long version) {
-    return ReadViews.of(context, version)
+  private ReadView view(Context context, long version) {
+    return ReadViews.of(context, version, grants)
         .orElseThrow(
             () ->
                 new InvalidStoreRequestException(

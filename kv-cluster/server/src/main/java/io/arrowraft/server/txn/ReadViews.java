@@ -1,5 +1,6 @@
 package io.arrowraft.server.txn;
 
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.storage.mvcc.ReadView;
 import java.util.HashSet;
@@ -14,7 +15,7 @@ public final class ReadViews {
    *
    * @param readTs the read timestamp; the maximum value means the latest data
    */
-  public static Optional<ReadView> of(Context context, long readTs) {
+  public static Optional<ReadView> of(Context context, long readTs, GrantGuard grants) {
     return isolation(context)
         .map(
             isolation ->
@@ -22,7 +23,7 @@ public final class ReadViews {
                     readTs,
                     isolation,
                     new HashSet<>(context.getResolvedLocksList()),
-                    new HashSet<>(context.getCommittedLocksList())));
+                    new HashSet<>(context.getCommittedLocksList()), grants.lockVerifier()));
   }
 
   private static Optional<ReadView.Isolation> isolation(Context context) {

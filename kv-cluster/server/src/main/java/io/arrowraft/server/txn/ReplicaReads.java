@@ -67,11 +67,15 @@ public final class ReplicaReads implements ReadGuard {
   }
 
   private static ReadQuestion.Builder description(ReadView view) {
-    return ReadQuestion.newBuilder()
+    ReadQuestion.Builder description = ReadQuestion.newBuilder()
         .setReadTs(view.readTs())
-        .setReadCommitted(view.isolation() == ReadView.Isolation.READ_COMMITTED)
-        .addAllBypassLocks(new TreeSet<>(view.bypassLocks()))
-        .addAllAccessLocks(new TreeSet<>(view.accessLocks()));
+        .setReadCommitted(view.isolation() == ReadView.Isolation.READ_COMMITTED);
+    // The leader does not verify these sets. Its in-memory locks block a read only briefly.
+    return view.verifier().equals(ReadView.Verifier.NONE)
+        ? description
+            .addAllBypassLocks(new TreeSet<>(view.bypassLocks()))
+            .addAllAccessLocks(new TreeSet<>(view.accessLocks()))
+        : description;
   }
 
   @Override

@@ -114,6 +114,11 @@ class GrantGuardTest {
     }
 
     @Override
+    public CompletableFuture<LockStatus> status(Bytes primary, long startTs, long callerTs) {
+      return failed();
+    }
+
+    @Override
     public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
       return failed();
     }

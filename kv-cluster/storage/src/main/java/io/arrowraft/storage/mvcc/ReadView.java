@@ -16,9 +16,24 @@ import java.util.TreeSet;
  *     rolled back or can only commit after readTs ("resolved locks")
  * @param accessLocks start timestamps of transactions known to have committed at or below readTs,
  *     whose locks are read as committed values ("committed locks")
+ * @param verifier decides whether these two sets apply to a lock with one of their timestamps
  */
 public record ReadView(
-    long readTs, Isolation isolation, Set<Long> bypassLocks, Set<Long> accessLocks) {
+    long readTs,
+    Isolation isolation,
+    Set<Long> bypassLocks,
+    Set<Long> accessLocks,
+    Verifier verifier) {
+  /** Checks the verdict that a reader claims for all locks with one start timestamp. */
+  @FunctionalInterface
+  public interface Verifier {
+    /** Assumes that a start timestamp identifies a transaction. */
+    Verifier NONE = (lock, readTs, claimed) -> true;
+
+    /** Returns whether the verdict is known to hold for the lock. Must not block. */
+    boolean confirms(Lock lock, long readTs, Verdict claimed);
+  }
+
 
   /** The isolation level of a read. */
   public enum Isolation {
@@ -46,6 +61,11 @@ public record ReadView(
     accessLocks = copyOf(accessLocks);
   }
 
+  /** Creates a view that does not verify the two sets. */
+  public ReadView(long readTs, Isolation isolation, Set<Long> bypassLocks, Set<Long> accessLocks) {
+    this(readTs, isolation, bypassLocks, accessLocks, Verifier.NONE);
+  }
+
   /** Returns a snapshot-isolation view with no resolved or committed locks. */
   public static ReadView at(long readTs) {
     return new ReadView(readTs, Isolation.SNAPSHOT, Set.of(), Set.of());
@@ -56,7 +76,7 @@ public record ReadView(
    * which a value read from a lock does not have.
    */
   public ReadView withoutAccessLocks() {
-    return new ReadView(readTs, isolation, bypassLocks, Set.of());
+    return new ReadView(readTs, isolation, bypassLocks, Set.of(), verifier);
   }
 
   /** Returns the effect of a lock on a read of the user key. */
@@ -66,10 +86,10 @@ public record ReadView(
         || lock.type() == LockType.LOCK
         || lock.isPessimistic()
         || Timestamps.isAfter(lock.earliestCommitTs(), readTs)
-        || bypassLocks.contains(lock.startTs())) {
+        || (bypassLocks.contains(lock.startTs()) && verifier.confirms(lock, readTs, Verdict.IGNORE))) {
       return Verdict.IGNORE;
     }
-    if (accessLocks.contains(lock.startTs())) {
+    if (accessLocks.contains(lock.startTs()) && verifier.confirms(lock, readTs, Verdict.READ_THROUGH)) {
       return Verdict.READ_THROUGH;
     }
     // A read of the latest data can ignore a primary lock, because the transaction has not

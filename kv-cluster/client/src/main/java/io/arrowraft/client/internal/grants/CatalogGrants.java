@@ -263,6 +263,14 @@ public final class CatalogGrants implements GrantAuthority {
   }
 
   @Override
+  public CompletableFuture<LockStatus> status(Bytes primary, long startTs, long callerTs) {
+    return client
+        .get()
+        .thenCompose(
+            connected -> connected.transactions().resolver().statusFor(primary, startTs, callerTs));
+  }
+
+  @Override
   public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
     return client
         .get()

@@ -261,6 +261,14 @@ public final class LockResolver {
         .thenApply(TransactionStatus::outcome);
   }
 
+  /** Implements {@link GrantAuthority#status}. */
+  public CompletableFuture<LockStatus> statusFor(Bytes primary, long startTs, long callerTs) {
+    LockInfo lock = primaryLock(primary, startTs, Long.MAX_VALUE);
+    return calls
+        .operation(backoff -> currentStatus(lock, callerTs, backoff))
+        .thenApply(TransactionStatus::toLockStatus);
+  }
+
   /** Implements {@link GrantAuthority#statusOfLock}. */
   public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
     List<LockInfo> found = new ArrayList<>();
