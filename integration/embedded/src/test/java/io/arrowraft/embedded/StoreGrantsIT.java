@@ -1,5 +1,8 @@
 package io.arrowraft.embedded;
 
+import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.client.data.KeyValue;
+import java.util.Iterator;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -310,6 +313,37 @@ class StoreGrantsIT {
     awaitStaleness();
 
     assertDenied(() -> database.table("old.t").get(1L), "lacks the SELECT privilege");
+  }
+
+  @Test
+  void importIsRecordedForBackupsUnlessItsTableIsUnpublished() {
+    create(adminDatabase, "imported.t").delete(1L);
+    adminDatabase.table("imported.t").delete(2L);
+    grant("imported", "", ALL);
+    Timestamp before = now();
+    long staged =
+        client.transact(
+            transaction ->
+                client.await(
+                    DelegatedCalls.takeTableId(
+                        client.transactions(), transaction, new TableName("imported", "new"))));
+    Bytes key = Bytes.wrap(TableKeys.rowKey(staged, 1));
+    Iterator<KeyValue> pairs = List.of(new KeyValue(key, KEY)).iterator();
+    client.await(
+        client
+            .imports()
+            .versions(
+                key,
+                key.next(),
+                () -> pairs.hasNext() ? pairs.next() : null,
+                ImportOptions.defaults(),
+                count -> {}));
+    assertThat(admin.await(admin.placement().rewritesSince(before))).isEmpty();
+
+    // The client sets skip_rewrite_record in both imports.
+    database.table("imported.t").loader().asImport().load(List.of(row(3)));
+
+    assertThat(admin.await(admin.placement().rewritesSince(before))).hasSize(1);
   }
 
   @Test

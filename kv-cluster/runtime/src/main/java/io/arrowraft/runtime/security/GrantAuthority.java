@@ -1,5 +1,6 @@
 package io.arrowraft.runtime.security;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,14 @@ public interface GrantAuthority {
    *     overwrite, each with the denial to report if it exists
    */
   CompletableFuture<Map<Bytes, Denial>> check(String user, List<KeyAccess> accesses, long startTs);
+
+  /**
+   * Returns whether a user's import needs no record for backups: the user is not restricted, or the
+   * range is in a staging table that has not been published when this is called.
+   *
+   * @param range encoded keys
+   */
+  CompletableFuture<Boolean> mayImportUnrecorded(String user, KeyRange range);
 
   /** Describes a write for the audit log if it changes a table, view, namespace or user. */
   Optional<String> describeCatalogChange(KeyAccess write);

@@ -1,5 +1,6 @@
 package io.arrowraft.server.ingest;
 
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.proto.importsst.GetModeResponse;
 import io.arrowraft.proto.importsst.ImportSSTGrpc;
 import io.arrowraft.proto.importsst.IngestResponse;
@@ -83,6 +84,7 @@ public final class ImportServices {
   private final FlowController flow;
   private final MaxTsLimit maxTsLimit;
   private final RewriteRecorder rewrites;
+  private final GrantGuard grants;
   private final EventLoop timers;
   private final WorkerPool workers;
   private final StagedFiles staged;
@@ -102,7 +104,7 @@ public final class ImportServices {
    * @param maxTsLimit upper limit on the commit timestamps of imported versions
    * @param rewrites makes the imports of other clients known to backups
    */
-  public record Admission(FlowController flow, MaxTsLimit maxTsLimit, RewriteRecorder rewrites) {}
+  public record Admission(FlowController flow, MaxTsLimit maxTsLimit, RewriteRecorder rewrites, GrantGuard grants) {}
 
   /**
    * Creates the services.
@@ -124,6 +126,7 @@ public final class ImportServices {
     this.flow = admission.flow();
     this.maxTsLimit = admission.maxTsLimit();
     this.rewrites = admission.rewrites();
+    this.grants = admission.grants();
     this.timers = timers;
     this.workers = environment.loops().newPool("import", config.threads(), TASKS_MAX);
     this.staged = new StagedFiles(engine, config, environment.time());
@@ -187,7 +190,7 @@ public final class ImportServices {
                     ingest(
                         request.getContext(),
                         request.getSstsList(),
-                        request.getSkipRewriteRecord() ? RewriteRecorder.NONE : rewrites,
+                        request.getSkipRewriteRecord() ? unlessTrusted(call) : rewrites,
                         call))
             .build(),
         RpcService.named(ImportCopiesGrpc.SERVICE_NAME)
@@ -333,6 +336,17 @@ public final class ImportServices {
   }
 
   // Ingestion.
+
+  /** A restricted user could claim falsely that the catalog announces its import. */
+  private RewriteRecorder unlessTrusted(RpcCall call) {
+    return grants
+        .authorityOver(call)
+        .map(
+            authority ->
+                rewrites.unless(
+                    range -> authority.mayImportUnrecorded(call.caller().certificate(), range)))
+        .orElse(RewriteRecorder.NONE);
+  }
 
   private CompletionStage<IngestResponse> ingest(
       Context context, List<SSTMeta> metas, RewriteRecorder recorder, RpcCall call) {

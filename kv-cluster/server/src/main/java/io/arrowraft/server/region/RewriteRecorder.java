@@ -19,6 +19,11 @@ public interface RewriteRecorder {
   /** Durably records a range of encoded keys with a new timestamp. */
   CompletionStage<Void> record(KeyRange range);
 
+  /** Returns a recorder that evaluates a condition for each record, and omits it if that holds. */
+  default RewriteRecorder unless(Function<KeyRange, CompletionStage<Boolean>> exempt) {
+    return range -> exempt.apply(range).thenCompose(omit -> (omit ? NONE : this).record(range));
+  }
+
   /**
    * Runs a write between two records. A backup that has read any effect of the write finds the
    * first one. A backup that copied the range between the first record and the write finds the

@@ -1,5 +1,6 @@
 package io.arrowraft.server.grants;
 
+import io.arrowraft.keys.KeyRange;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -89,6 +90,11 @@ class GrantGuardTest {
     @Override
     public CompletableFuture<Map<Bytes, Denial>> check(
         String user, List<KeyAccess> accesses, long startTs) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> mayImportUnrecorded(String user, KeyRange range) {
       return failed();
     }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.server.ingest;
 
+import io.arrowraft.server.grants.GrantGuard;
 import static io.arrowraft.server.ingest.ImportFixture.meta;
 import static io.arrowraft.server.ingest.ImportFixture.raw;
 import static io.arrowraft.server.ingest.ImportFixture.versions;
@@ -102,7 +103,7 @@ class ImportServicesTest {
             new ImportServices.Admission(
                 flow,
                 new MaxTsLimit(SystemTime.INSTANCE, () -> CompletableFuture.completedFuture(TS)),
-                RewriteRecorder.NONE),
+                RewriteRecorder.NONE, GrantGuard.NONE),
             new AgreeingReplicas(),
             threads.newLoop("timers")));
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.server.grants.GrantGuard;
 import static io.arrowraft.server.ingest.ImportFixture.meta;
 import static io.arrowraft.server.ingest.ImportFixture.raw;
 import static io.arrowraft.server.ingest.ImportFixture.versions;
@@ -148,7 +149,7 @@ class IngestClusterTest {
             new ImportServices.Admission(
                 new FlowController(FlowLimits.defaults(), cluster.world, environment.meters()),
                 new MaxTsLimit(cluster.world, () -> CompletableFuture.completedFuture(TS)),
-                RewriteRecorder.NONE),
+                RewriteRecorder.NONE, GrantGuard.NONE),
             new OtherStores(),
             environment.loops().newLoop("import-timers"));
     services.start();

@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.grants;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
@@ -166,6 +167,20 @@ public final class CatalogGrants implements GrantAuthority {
                           }
                           return connected.snapshotAt(new Timestamp(startTs - 1));
                         }));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> mayImportUnrecorded(String user, KeyRange range) {
+    return withPolicy(
+        (policy, isCurrent) -> {
+          boolean trusted = policy.restrictionsOf(user).isEmpty();
+          Optional<TableOwners.Reservation> staged = policy.owners().stagedAround(range);
+          return trusted || staged.isEmpty()
+              ? CompletableFuture.completedFuture(trusted)
+              : policies
+                  .verified(policy.owners(), staged.get())
+                  .thenApply(current -> current.staged(staged.get().tableId()).isPresent());
+        });
   }
 
   @Override

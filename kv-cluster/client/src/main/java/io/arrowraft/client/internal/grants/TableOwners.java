@@ -1,5 +1,8 @@
 package io.arrowraft.client.internal.grants;
 
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.keyvalue.CommittedChange;
@@ -58,6 +61,18 @@ record TableOwners(
     return names.containsKey(tableId)
         ? Optional.empty()
         : Optional.ofNullable(reservations.get(tableId));
+  }
+
+  /** Returns the reservation of the unpublished table that contains a range of encoded keys. */
+  Optional<Reservation> stagedAround(KeyRange range) {
+    return reservations.keySet().stream()
+        .filter(
+            id -> {
+              KeyRange table = Memcomparable.encode(KeyRange.prefix(TableKeys.tablePrefix(id)));
+              return range.intersection(table).equals(Optional.of(range));
+            })
+        .findAny()
+        .flatMap(this::staged);
   }
 
   /** Returns the name under which an id was published, or else the name that it is reserved for. */
