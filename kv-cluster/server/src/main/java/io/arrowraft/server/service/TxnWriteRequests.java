@@ -1,5 +1,8 @@
 package io.arrowraft.server.service;
 
+import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.proto.errorpb.Error;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.arrowraft.keys.Bytes;
@@ -65,7 +68,7 @@ final class TxnWriteRequests {
   CompletionStage<PrewriteResponse> prewrite(PrewriteRequest request, RpcCall call) {
     return responder.respond(
         ErrorResponseFactory.transactional(
-            error -> PrewriteResponse.newBuilder().setRegionError(error).build(),
+            error -> PrewriteResponse.newBuilder().setRegionError(understood(error, request.getContext())).build(),
             error -> PrewriteResponse.newBuilder().addErrors(error).build()),
         () -> {
           RegionContext region = gate.admit(request, request.getContext(), call);
@@ -130,7 +133,7 @@ final class TxnWriteRequests {
   CompletionStage<CommitResponse> commit(CommitRequest request, RpcCall call) {
     ErrorResponseFactory<CommitResponse> form =
         ErrorResponseFactory.transactional(
-            error -> CommitResponse.newBuilder().setRegionError(error).build(),
+            error -> CommitResponse.newBuilder().setRegionError(understood(error, request.getContext())).build(),
             error -> CommitResponse.newBuilder().setError(error).build());
     return responder.respond(
         form,
@@ -329,6 +332,18 @@ final class TxnWriteRequests {
 
   private List<Bytes> keys(List<ByteString> keys) {
     return keys.stream().map(this::key).toList();
+  }
+
+  /**
+   * Returns the region error of a request that can commit a transaction. TiKV's Go client 2.0.7
+   * assumes that no region error has an effect, and reports a definite failure if its retries fail
+   * too. It reports an undetermined result only after a failed RPC.
+   */
+  private static Error understood(Error error, Context context) {
+    if (error.hasUndeterminedResult() && !context.getHandlesUndeterminedResult()) {
+      throw new RpcException(RpcStatus.UNKNOWN, error.getMessage());
+    }
+    return error;
   }
 
   private static KeyError first(List<TxnError> errors) {

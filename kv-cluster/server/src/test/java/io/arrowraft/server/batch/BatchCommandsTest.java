@@ -1,5 +1,6 @@
 package io.arrowraft.server.batch;
 
+import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import static io.arrowraft.server.fakes.TikvFixture.context;
 import static io.arrowraft.server.fakes.TikvFixture.prewrite;
 import static io.arrowraft.server.fakes.TikvFixture.put;
@@ -161,6 +162,27 @@ class BatchCommandsTest {
     assertThat(store.prewriteNow(20, "k", put("k", "w")).getErrorsList())
         .as("the cancelled prewrite left no lock")
         .isEmpty();
+  }
+
+  @Test
+  void undeterminedCommitIsNotARegionErrorUnlessTheClientHandlesIt() {
+    store.prewriteNow(10, "a", put("a", "v"));
+    store.regions().loseOutcomes();
+    CommitRequest.Builder commit =
+        CommitRequest.newBuilder().setContext(context()).addKeys(utf8("a"));
+
+    send(1, request().setCommit(commit.setStartVersion(10).setCommitVersion(11)));
+    send(2, request().setPrewrite(prewrite(10, "b", put("b", "v")).setUseAsyncCommit(true)));
+    send(
+        3,
+        request()
+            .setPrewrite(
+                prewrite(10, "c", put("c", "v"))
+                    .setContext(context(1).setHandlesUndeterminedResult(true))));
+
+    Map<Long, Response> byId = awaitResponses(3);
+    assertThat(List.of(byId.get(1L), byId.get(2L))).containsOnly(Response.getDefaultInstance());
+    assertThat(byId.get(3L).getPrewrite().getRegionError().hasUndeterminedResult()).isTrue();
   }
 
   @Test

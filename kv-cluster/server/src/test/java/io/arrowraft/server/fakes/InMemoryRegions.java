@@ -1,5 +1,6 @@
 package io.arrowraft.server.fakes;
 
+import io.arrowraft.server.region.UndeterminedResultException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -43,6 +44,7 @@ public final class InMemoryRegions implements RegionStore {
   private final TreeMap<Long, Region> regions = new TreeMap<>();
   private final RegionObservers observers = new RegionObservers();
   private final Deque<Runnable> heldWrites = new ArrayDeque<>();
+  private volatile boolean undetermined;
   private final LocalSafePoint safePoint = LocalSafePoint.of(engine);
   private final List<CollectStep> collected = new java.util.concurrent.CopyOnWriteArrayList<>();
   private long term = 1;
@@ -100,6 +102,11 @@ public final class InMemoryRegions implements RegionStore {
 
   public synchronized void loseLeadership() {
     leading = false;
+  }
+
+  /** Applies later writes, but reports that their outcome is unknown. */
+  public void loseOutcomes() {
+    undetermined = true;
   }
 
   /** Sets whether replica reads fail too, as they do when no leader is reachable. */
@@ -205,7 +212,9 @@ public final class InMemoryRegions implements RegionStore {
       }
     }
     apply.run();
-    return done;
+    return undetermined
+        ? CompletableFuture.failedFuture(new UndeterminedResultException(request.regionId(), "lost"))
+        : done;
   }
 
   private void apply(

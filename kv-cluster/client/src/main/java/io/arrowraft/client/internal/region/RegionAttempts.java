@@ -122,6 +122,7 @@ final class RegionAttempts<Q, R> {
             .setMaxExecutionDurationMs(Math.max(1, timeout.toMillis()))
             .setRequestSource(sender.caller(backoff))
             .setIsRetryRequest(isRetry)
+            .setHandlesUndeterminedResult(true)
             .setReplicaRead(asReplica)
             .build();
     isRetry = true;
