@@ -1,5 +1,7 @@
 package io.arrowraft.pd;
 
+import io.arrowraft.pd.state.StateCopies;
+import io.arrowraft.proto.pd.StateCopy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -554,20 +556,39 @@ class PdServiceTest {
     List<String> starts = IntStream.range(100, 300).mapToObj(i -> "t" + i).toList();
     starts.forEach(start -> recordRewrite(start, start + "z"));
 
+    List<KeyRange> ranges = rewritesSince(pd, after);
+
+    assertThat(ranges).hasSize(99).noneMatch(range -> range.contains(Bytes.ofUtf8("a1")));
+    assertThat(starts)
+        .allMatch(start -> ranges.stream().anyMatch(range -> range.contains(Bytes.ofUtf8(start))));
+  }
+
+  @Test
+  void recoveryFromACopyWithoutTheLastRewriteCountsAsARewriteOfAllKeys() {
+    pd.lead().bootstrap();
+    StateCopy copy = StateCopies.of(pd.state, 1);
+    long before = pd.loop.await(pd.leader.timestamps().next(1));
+    recordRewrite("a1", "a2");
+
+    PdHarness rebuilt = new PdHarness();
+    StateCopies.restore(copy, 1, pd.state.timestampLimit() + 1, List.of(), List.of())
+        .forEach(record -> rebuilt.state.load(record.key(), record.value()));
+    long after = rebuilt.loop.await(rebuilt.lead().leader.timestamps().next(1));
+
+    assertThat(rewritesSince(rebuilt, before)).containsExactly(KeyRange.ALL);
+    assertThat(rewritesSince(rebuilt, after)).isEmpty();
+  }
+
+  private static List<KeyRange> rewritesSince(PdHarness pd, long after) {
     ListRewritesResponse listed =
         pd.await(
             "ListRewrites",
             ListRewritesRequest.newBuilder().setHeader(pd.header()).setAfter(after).build());
-
-    List<KeyRange> ranges =
-        listed.getRangesList().stream()
-            .map(
-                range ->
-                    KeyRange.of(range.getStartKey().toByteArray(), range.getEndKey().toByteArray()))
-            .toList();
-    assertThat(ranges).hasSize(99).noneMatch(range -> range.contains(Bytes.ofUtf8("a1")));
-    assertThat(starts)
-        .allMatch(start -> ranges.stream().anyMatch(range -> range.contains(Bytes.ofUtf8(start))));
+    return listed.getRangesList().stream()
+        .map(
+            range ->
+                KeyRange.of(range.getStartKey().toByteArray(), range.getEndKey().toByteArray()))
+        .toList();
   }
 
   private void recordRewrite(String start, String end) {

@@ -1,5 +1,6 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.pd.state.StateCopies;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * entry is a setting. It is kept until GC passes it, because no backup can build on an older state.
  */
 final class RewriteHistory {
-  private static final String PREFIX = "rewritten-range/";
+  private static final String PREFIX = StateCopies.REWRITES;
 
   /** Beyond this number of entries, a new range is joined with the closest one. */
   private static final int ENTRIES_MAX = 100;

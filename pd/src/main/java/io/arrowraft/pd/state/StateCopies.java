@@ -1,5 +1,6 @@
 package io.arrowraft.pd.state;
 
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.etcd.StoredRecord;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.pd.StateCopy;
@@ -17,6 +18,9 @@ public final class StateCopies {
   private static final long IDS_PER_GENERATION = 1_000_000_000_000L;
 
   private static final String CEILING = "recovery/timestamp-ceiling";
+
+  /** Prefix of the settings that record rewritten ranges. A timestamp follows it. */
+  public static final String REWRITES = "rewritten-range/";
 
   private StateCopies() {}
 
@@ -92,6 +96,8 @@ public final class StateCopies {
                 .setTimestampLimit(timestampLimit)
                 .build()));
     records.add(StateRecords.put(CEILING, Long.toString(timestampLimit)));
+    // The copy may lack the last rewrites, so all keys count as rewritten by the recovery.
+    records.add(StateRecords.put(REWRITES + Timestamps.of(timestampLimit, 0), "-"));
     copy.getSettingsList()
         .forEach(setting -> records.add(StateRecords.put(setting.getName(), setting.getValue())));
     copy.getStoresList().forEach(store -> records.add(StateRecords.put(store)));
