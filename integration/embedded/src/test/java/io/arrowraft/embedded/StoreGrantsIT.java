@@ -1,8 +1,10 @@
 package io.arrowraft.embedded;
 
+import io.arrowraft.client.internal.bulk.PairSource;
+import io.arrowraft.client.internal.txn.WritableTransaction;
+import java.util.function.Consumer;
 import io.arrowraft.client.internal.bulk.ImportOptions;
 import io.arrowraft.client.data.KeyValue;
-import java.util.Iterator;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -163,7 +165,7 @@ class StoreGrantsIT {
             () -> table.scan().descending().list(),
             () -> table.insert(row(3)),
             () -> table.loader().asImport().load(List.of(row(3))),
-            () -> database.run(transaction -> transaction.delete(secretRows.start())),
+            () -> write(transaction -> transaction.delete(secretRows.start())),
             () ->
                 client.await(
                     client.await(client.beginPessimistic()).getForUpdate(secretRows.start())),
@@ -257,7 +259,7 @@ class StoreGrantsIT {
             MetaKeys.tableIds(),
             MetaKeys.tableIdReservations(),
             MetaKeys.repairedRecovery())) {
-      assertDenied(() -> database.run(transaction -> transaction.delete(key)), "ADMIN");
+      assertDenied(() -> write(transaction -> transaction.delete(key)), "ADMIN");
     }
     // After an unsafe recovery, every allocation of ids reads this key.
     assertThat(client.await(client.snapshotAt(now()).get(MetaKeys.repairedRecovery()))).isEmpty();
@@ -328,14 +330,14 @@ class StoreGrantsIT {
                     DelegatedCalls.takeTableId(
                         client.transactions(), transaction, new TableName("imported", "new"))));
     Bytes key = Bytes.wrap(TableKeys.rowKey(staged, 1));
-    Iterator<KeyValue> pairs = List.of(new KeyValue(key, KEY)).iterator();
+    PairSource pairs = PairSource.of(List.of(new KeyValue(key, KEY)).iterator());
     client.await(
         client
             .imports()
             .versions(
                 key,
                 key.next(),
-                () -> pairs.hasNext() ? pairs.next() : null,
+                pairs,
                 ImportOptions.defaults(),
                 count -> {}));
     assertThat(admin.await(admin.placement().rewritesSince(before))).isEmpty();
@@ -355,8 +357,8 @@ class StoreGrantsIT {
     client.transact(transaction -> client.await(MetaCounter.take(transaction, counter, 1)));
 
     // Other clients would then overwrite the rows that have these ids.
-    assertDenied(() -> database.run(transaction -> transaction.put(counter, earlier)), "ADMIN");
-    assertDenied(() -> database.run(transaction -> transaction.delete(counter)), "ADMIN");
+    assertDenied(() -> write(transaction -> transaction.put(counter, earlier)), "ADMIN");
+    assertDenied(() -> write(transaction -> transaction.delete(counter)), "ADMIN");
   }
 
   @Test
@@ -366,7 +368,7 @@ class StoreGrantsIT {
     Bytes job = ForgedJobs.truncationRollingBack(999_999, secret, 1);
 
     assertDenied(
-        () -> database.run(transaction -> transaction.put(MetaKeys.job(999_999), job)), "ADMIN");
+        () -> write(transaction -> transaction.put(MetaKeys.job(999_999), job)), "ADMIN");
   }
 
   @Test
@@ -653,6 +655,15 @@ class StoreGrantsIT {
                 .collect(Collectors.toSet()));
     admin.await(admin.tables().users().change(users -> users.put("client", user)));
     awaitStaleness();
+  }
+
+  /** Runs a transaction of the user without the public API's check for reserved keys. */
+  private void write(Consumer<WritableTransaction> body) {
+    client.transact(
+        transaction -> {
+          body.accept(transaction);
+          return null;
+        });
   }
 
   private void awaitStaleness() {

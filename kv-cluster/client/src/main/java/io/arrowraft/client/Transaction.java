@@ -1,5 +1,6 @@
 package io.arrowraft.client;
 
+import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * continue. An interrupt during a call rolls the transaction back.
  */
 public final class Transaction extends ReadContext implements AutoCloseable {
+  private static final Bytes CATALOG_PREFIX = MetaKeys.all();
+  private static final Bytes TABLE_PREFIX = Bytes.wrap(new byte[] {'t', (byte) 0x80});
+
   private final WritableTransaction transaction;
 
   /** Whether a retry loop commits and rolls back this transaction. */
@@ -70,10 +74,14 @@ public final class Transaction extends ReadContext implements AutoCloseable {
   }
 
   /**
-   * Stores a value. The catalog uses the keys that start with {@code m/arrowraft/}, and tables
-   * those that start with {@code t} and the byte 0x80; do not write them.
+   * Stores a value.
+   *
+   * @throws InvalidRequestException {@link ErrorCode#INVALID_ARGUMENT} if the key is reserved, as
+   *     do {@link #insert} and {@link #delete}. The catalog uses the keys that start with {@code
+   *     m/arrowraft/}, and tables those that start with {@code t} and the byte 0x80
    */
   public void put(Bytes key, Bytes value) {
+    requireUnreserved(key);
     await(() -> transaction.put(key, value));
   }
 
@@ -84,11 +92,13 @@ public final class Transaction extends ReadContext implements AutoCloseable {
    *     transaction detects a committed key only at its commit
    */
   public void insert(Bytes key, Bytes value) {
+    requireUnreserved(key);
     await(() -> transaction.insert(key, value));
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. */
   public void delete(Bytes key) {
+    requireUnreserved(key);
     await(() -> transaction.delete(key));
   }
 
@@ -254,6 +264,17 @@ public final class Transaction extends ReadContext implements AutoCloseable {
         transaction.rollback();
       }
       throw failure;
+    }
+  }
+
+  private static void requireUnreserved(Bytes key) {
+    if (key.startsWith(CATALOG_PREFIX) || key.startsWith(TABLE_PREFIX)) {
+      throw new InvalidRequestException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("Key %s cannot be written directly, because keys that start with \"m/arrowraft/\", or"
+                  + " with \"t\" and the byte 0x80, are reserved for the catalog and for tables."
+                  + " Use another prefix, or Database.catalog and Database.table.")
+              .formatted(key));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.arrowraft.embedded.api;
 
+import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.table.TableKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +29,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DatabaseTest extends ApiTestBase {
   private static final Item PEN = new Item("pen", 10, 2);
+
+  @Test
+  void rejectsDirectWritesOfCatalogAndTableKeys() {
+    Bytes value = Bytes.ofUtf8("value");
+    Bytes row = Bytes.wrap(TableKeys.rowKey(items().schema().tableId(), 1));
+    try (Transaction tx = db.begin()) {
+      for (Bytes key : List.of(MetaKeys.user("root"), row)) {
+        assertFails(() -> tx.put(key, value), ErrorCode.INVALID_ARGUMENT);
+        assertFails(() -> tx.insert(key, value), ErrorCode.INVALID_ARGUMENT);
+        assertFails(() -> tx.delete(key), ErrorCode.INVALID_ARGUMENT);
+      }
+      tx.put(Bytes.ofUtf8("m/application"), value);
+      tx.put(Bytes.ofUtf8("ticket/1234567"), value);
+    }
+  }
 
   @Test
   void runRetriesBodyAfterConflict() {
