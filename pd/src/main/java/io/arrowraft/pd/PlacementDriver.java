@@ -1,5 +1,6 @@
 package io.arrowraft.pd;
 
+import io.arrowraft.pd.member.AcknowledgedEntries;
 import io.arrowraft.pd.etcd.rpc.EtcdService;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.http.ClusterStatusReader;
@@ -81,6 +82,7 @@ public final class PlacementDriver {
   private final MembershipMaintainer keeper;
   private final EtcdService etcd;
   private final GroupBootstrap founding;
+  private final AcknowledgedEntries acknowledged;
   private final ClusterIdentity cluster = new ClusterIdentity();
   private final PdState state = new PdState();
   private final CompletableFuture<Long> started = new CompletableFuture<>();
@@ -138,6 +140,7 @@ public final class PlacementDriver {
         new MemberDirectory(config.name(), this::address, config.security().scheme(), log, leader);
     this.changes = new MemberChanges(directory, log, leader);
     this.founding = new GroupBootstrap(config.group(), loop, this.client, log);
+    this.acknowledged = new AcknowledgedEntries(leader, log, this.client);
     this.keeper =
         new MembershipMaintainer(
             new MembershipMaintainer.Components(
@@ -145,7 +148,7 @@ public final class PlacementDriver {
                 log,
                 changes,
                 new ClusterVersionUpdater(directory, leader, this.client, loop),
-                allocations),
+                allocations, acknowledged),
             loop,
             environment.time(),
             this.client,
@@ -171,7 +174,7 @@ public final class PlacementDriver {
         new ArrayList<>(PdService.of(directory, leader, loop, environment.time()));
     services.add(
         MemberService.of(
-            directory, changes, founding, loop, () -> http == null ? null : http.direct()));
+            directory, changes, founding, acknowledged, loop, () -> http == null ? null : http.direct()));
     services.add(
         RecoveryRecordHandlers.of(leader, allocations, loop, environment.time(), log::retire));
     services.add(RaftRpcService.of(log::memberId, log.receiver()));
@@ -348,6 +351,12 @@ public final class PlacementDriver {
     @Override
     public CompletableFuture<BootstrapResult> bootstrap(long token) {
       return founding.begin(token);
+    }
+
+    @Override
+    public CompletableFuture<Void> requireLatest(long memberId, long lastIndex) {
+      clusterChanged(); // The other members require the cluster id.
+      return acknowledged.requireStored(memberId, lastIndex);
     }
 
     @Override

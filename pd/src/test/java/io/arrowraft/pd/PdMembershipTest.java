@@ -1,5 +1,10 @@
 package io.arrowraft.pd;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.concurrent.ExecutionException;
+import io.arrowraft.pd.testing.MemoryLog;
+import io.arrowraft.storage.memory.MemoryEngine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,6 +67,36 @@ class PdMembershipTest {
       }
     }
     return false;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void memberWithAnOlderCopyOfItsDirectoryDoesNotStart(boolean leaderIsDown) {
+    cluster.start();
+    bootstrap(cluster.client());
+    PdCluster.Node node = cluster.followers().get(0);
+    node.kill();
+    MemoryEngine crashed = node.engine;
+    node.engine = crashed.reopen();
+    MemoryLog oldLog = node.log.copy();
+    cluster.await(node.restart());
+    cluster.await(cluster.client().putStore(PdHarness.store(7)));
+    cluster.advance(Duration.ofSeconds(leaderIsDown ? 21 : 1));
+    if (leaderIsDown) {
+      cluster.leader().kill();
+    }
+    node.kill();
+    node.engine = crashed.reopen();
+    node.log = oldLog;
+
+    CompletableFuture<Long> started = node.restart();
+    cluster.advance(Duration.ofSeconds(10));
+
+    assertThat(started)
+        .failsWithin(Duration.ZERO)
+        .withThrowableOfType(ExecutionException.class)
+        .withMessageContaining("its data directory is an older copy");
+    assertThat(node.leads()).isFalse();
   }
 
   @Test

@@ -50,6 +50,7 @@ public final class MemberService {
       MemberDirectory directory,
       MemberChanges changes,
       GroupBootstrap founding,
+      AcknowledgedEntries acknowledged,
       EventLoop loop,
       Supplier<HttpHandler> http) {
     MemberService service = new MemberService(directory, http);
@@ -109,6 +110,7 @@ public final class MemberService {
                                     request.getMemberId() == directory.self().id()
                                         && directory.leader().isPresent())
                                 .setVersion(ProtocolVersion.CURRENT.toString())
+.setAcknowledgedIndex(acknowledged.of(request.getCallerId()))
                                 .build())))
         .unary(MemberRpc.ASK, (request, call) -> service.handleForwarded(request))
         .build();

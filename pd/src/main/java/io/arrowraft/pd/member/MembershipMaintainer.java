@@ -40,6 +40,9 @@ public final class MembershipMaintainer {
   /** Time after which a leader that cannot serve transfers leadership. */
   private static final Duration NOT_SERVING_MAX = Duration.ofSeconds(2);
 
+  /** A copy of a member's directory that is younger than this may not be detected. */
+  private static final Duration RECORD_INTERVAL = Duration.ofSeconds(10);
+
   private final MemberDirectory directory;
   private final MemberLog log;
   private final MemberChanges changes;
@@ -49,11 +52,13 @@ public final class MembershipMaintainer {
   private final MemberMeters meters;
   private final ClusterVersionUpdater versions;
   private final AllocationGate allocations;
+  private final AcknowledgedEntries acknowledged;
   private Timer timer = () -> {};
   private boolean rpcInFlight;
   private long lastLeader;
   private long leaderSeenAt;
   private long healthyAt;
+  private long recordedAt;
   private long preferredAt;
   private boolean preferredBefore;
 
@@ -63,7 +68,7 @@ public final class MembershipMaintainer {
       MemberLog log,
       MemberChanges changes,
       ClusterVersionUpdater versions,
-      AllocationGate allocations) {}
+      AllocationGate allocations, AcknowledgedEntries acknowledged) {}
 
   public MembershipMaintainer(
       Components components,
@@ -76,6 +81,7 @@ public final class MembershipMaintainer {
     this.changes = components.changes();
     this.versions = components.versions();
     this.allocations = components.allocations();
+    this.acknowledged = components.acknowledged();
     this.loop = loop;
     this.time = time;
     this.client = client;
@@ -85,6 +91,7 @@ public final class MembershipMaintainer {
   /** Starts the periodic checks. */
   public void start() {
     leaderSeenAt = time.nanos();
+    recordedAt = time.nanos();
     schedule();
   }
 
@@ -132,6 +139,10 @@ public final class MembershipMaintainer {
 
   private void lead(GroupView view) {
     versions.check();
+    if (time.nanos() - recordedAt >= RECORD_INTERVAL.toNanos()) {
+      recordedAt = time.nanos();
+      acknowledged.record(view);
+    }
     if (view.status().peers().stream().anyMatch(p -> p.peer() != view.self() && !p.active())) {
       // The missing member may have been used to recover the cluster without this one.
       confirm();

@@ -18,6 +18,15 @@ public record GroupView(long self, RaftStatus status) {
     return status.leaderId() == self;
   }
 
+  /** Returns the last committed entry that a peer has acknowledged; 0 unless this is the leader. */
+  public long acknowledgedBy(long peer) {
+    return status.peers().stream()
+        .filter(p -> p.peer() == peer)
+        .mapToLong(p -> Math.min(p.match(), status.committed()))
+        .max()
+        .orElse(0);
+  }
+
   /** Returns whether a peer was recently active and lags by at most {@code lag} entries. */
   public boolean hasCaughtUp(long peer, long lag) {
     return status.peers().stream()

@@ -1,5 +1,6 @@
 package io.arrowraft.pd.replication;
 
+import io.arrowraft.runtime.Async;
 import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.state.StateWrite;
 import io.arrowraft.proto.pd.MemberIdentity;
@@ -82,7 +83,11 @@ final class MemberStartup {
       } else if (stored.needsToBootstrap()) {
         bootstrap(stored, identity);
       } else {
-        opened.complete(new Opened(stored, identity, stored.mark()));
+        callbacks
+            .requireLatest(identity.getMemberId(), stored.lastIndex())
+            .whenComplete(
+                (latest, failure) ->
+                    Async.complete(opened, new Opened(stored, identity, stored.mark()), failure));
       }
     } catch (RuntimeException unreadable) {
       opened.completeExceptionally(unreadable);

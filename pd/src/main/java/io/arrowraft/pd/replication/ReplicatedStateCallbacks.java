@@ -52,6 +52,9 @@ public interface ReplicatedStateCallbacks {
    */
   CompletableFuture<BootstrapResult> bootstrap(long token);
 
+  /** Fails if other members know that this member's data directory is an older copy. */
+  CompletableFuture<Void> requireLatest(long memberId, long lastIndex);
+
   /** Called when the cluster id becomes known or the cluster version increases. */
   void clusterChanged();
 

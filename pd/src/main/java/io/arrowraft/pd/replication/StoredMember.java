@@ -16,14 +16,14 @@ import java.util.TreeSet;
 /**
  * The persisted state that a member loads at startup.
  *
- * @param ranBefore whether its log has ever been written
+ * @param log empty if its log has never been written
  */
 record StoredMember(
     Optional<MemberIdentity> identity,
     Optional<StateRecordStore.Position> applied,
     Optional<Membership> membership,
     List<StateWrite> records,
-    boolean ranBefore) {
+    Optional<GroupLogState> log) {
   /**
    * Member id assumed for a legacy data directory without a stored identity. Such directories
    * always belong to a single-member group.
@@ -41,7 +41,18 @@ record StoredMember(
         records.applied(),
         records.membership(),
         records.records(),
-        logs.load(groupId).isPresent());
+        logs.load(groupId));
+  }
+
+  boolean ranBefore() {
+    return log.isPresent();
+  }
+
+  /** Returns the index of the last entry that is in the log or in the state. */
+  long lastIndex() {
+    return Math.max(
+        log.map(GroupLogState::lastIndex).orElse(0L),
+        applied.map(StateRecordStore.Position::index).orElse(0L));
   }
 
   /** Returns whether this member must join a cluster to be assigned an id. */
@@ -141,7 +152,7 @@ record StoredMember(
                     at.position().index(),
                     at.position().term(),
                     GroupLogState.BOOTSTRAP,
-                    ranBefore))
+                    ranBefore()))
         .orElseGet(() -> GroupStart.uninitialized(groupId, self));
   }
 

@@ -22,6 +22,9 @@ public final class StateCopies {
   /** Prefix of the settings that record rewritten ranges. A timestamp follows it. */
   public static final String REWRITES = "rewritten-range/";
 
+  /** Prefix of the settings with each member's log position, which the copy omits. */
+  public static final String ACKNOWLEDGED = "recovery/acknowledged/";
+
   private StateCopies() {}
 
   /** Returns the number of times that the state has been rebuilt. */
@@ -70,7 +73,7 @@ public final class StateCopies {
         .all()
         .forEach(
             (name, value) -> {
-              if (!name.equals(CEILING)) {
+              if (!name.equals(CEILING) && !name.startsWith(ACKNOWLEDGED)) {
                 copy.addSettingsBuilder().setName(name).setValue(value);
               }
             });

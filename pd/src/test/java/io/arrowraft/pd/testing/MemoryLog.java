@@ -34,6 +34,14 @@ public final class MemoryLog implements LogStore {
     disk = next;
   }
 
+  /** Returns an independent copy of the durable contents. */
+  public synchronized MemoryLog copy() {
+    MemoryLog copy = new MemoryLog(disk);
+    copy.states.putAll(states);
+    logs.forEach((group, entries) -> copy.logs.put(group, new TreeMap<>(entries)));
+    return copy;
+  }
+
   /** Returns the number of stored entries. */
   public synchronized int size() {
     return logs.values().stream().mapToInt(TreeMap::size).sum();
