@@ -1,10 +1,10 @@
 package io.arrowraft.pd;
 
-import io.arrowraft.pd.member.AcknowledgedEntries;
 import io.arrowraft.pd.etcd.rpc.EtcdService;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.http.ClusterStatusReader;
 import io.arrowraft.pd.http.PdHttp;
+import io.arrowraft.pd.member.AcknowledgedEntries;
 import io.arrowraft.pd.member.ClusterVersionUpdater;
 import io.arrowraft.pd.member.GroupBootstrap;
 import io.arrowraft.pd.member.MemberCalls;
@@ -148,7 +148,8 @@ public final class PlacementDriver {
                 log,
                 changes,
                 new ClusterVersionUpdater(directory, leader, this.client, loop),
-                allocations, acknowledged),
+                allocations,
+                acknowledged),
             loop,
             environment.time(),
             this.client,
@@ -174,7 +175,12 @@ public final class PlacementDriver {
         new ArrayList<>(PdService.of(directory, leader, loop, environment.time()));
     services.add(
         MemberService.of(
-            directory, changes, founding, acknowledged, loop, () -> http == null ? null : http.direct()));
+            directory,
+            changes,
+            founding,
+            acknowledged,
+            loop,
+            () -> http == null ? null : http.direct()));
     services.add(
         RecoveryRecordHandlers.of(leader, allocations, loop, environment.time(), log::retire));
     services.add(RaftRpcService.of(log::memberId, log.receiver()));

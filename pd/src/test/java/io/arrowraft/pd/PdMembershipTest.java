@@ -1,10 +1,5 @@
 package io.arrowraft.pd;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.ExecutionException;
-import io.arrowraft.pd.testing.MemoryLog;
-import io.arrowraft.storage.memory.MemoryEngine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,12 +8,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.pd.client.PdClient;
+import io.arrowraft.pd.testing.MemoryLog;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.storage.memory.MemoryEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests joining, removed and lagging members and leader transfer, using a manual clock. */
 class PdMembershipTest {

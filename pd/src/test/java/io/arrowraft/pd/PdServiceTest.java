@@ -1,7 +1,5 @@
 package io.arrowraft.pd;
 
-import io.arrowraft.pd.state.StateCopies;
-import io.arrowraft.proto.pd.StateCopy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,7 @@ import io.arrowraft.config.SettingChange;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.settings.ClusterSettings;
+import io.arrowraft.pd.state.StateCopies;
 import io.arrowraft.pd.testing.FakeStream;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
@@ -20,6 +19,7 @@ import io.arrowraft.proto.pd.ListRewritesResponse;
 import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.RangeStatisticsResponse;
 import io.arrowraft.proto.pd.RecordRewriteRequest;
+import io.arrowraft.proto.pd.StateCopy;
 import io.arrowraft.proto.pd.StoreLoad;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
 import io.arrowraft.proto.pdpb.AllocIDResponse;

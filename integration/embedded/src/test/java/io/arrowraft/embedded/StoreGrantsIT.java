@@ -1,11 +1,5 @@
 package io.arrowraft.embedded;
 
-import io.arrowraft.client.internal.bulk.PairSource;
-import io.arrowraft.client.internal.txn.WritableTransaction;
-import java.util.function.Consumer;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,12 +8,15 @@ import com.google.protobuf.Message;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.Table;
+import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.internal.bulk.ImportMarker;
+import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.client.internal.bulk.PairSource;
 import io.arrowraft.client.internal.keyvalue.ChangeRange;
 import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.internal.table.TableNames;
@@ -32,6 +29,8 @@ import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
+import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.client.internal.txn.WritableTransaction;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -64,6 +63,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -332,14 +332,7 @@ class StoreGrantsIT {
     Bytes key = Bytes.wrap(TableKeys.rowKey(staged, 1));
     PairSource pairs = PairSource.of(List.of(new KeyValue(key, KEY)).iterator());
     client.await(
-        client
-            .imports()
-            .versions(
-                key,
-                key.next(),
-                pairs,
-                ImportOptions.defaults(),
-                count -> {}));
+        client.imports().versions(key, key.next(), pairs, ImportOptions.defaults(), count -> {}));
     assertThat(admin.await(admin.placement().rewritesSince(before))).isEmpty();
 
     // The client sets skip_rewrite_record in both imports.
@@ -367,8 +360,7 @@ class StoreGrantsIT {
     // A store would roll this job back by removing index 1, which requires ALTER.
     Bytes job = ForgedJobs.truncationRollingBack(999_999, secret, 1);
 
-    assertDenied(
-        () -> write(transaction -> transaction.put(MetaKeys.job(999_999), job)), "ADMIN");
+    assertDenied(() -> write(transaction -> transaction.put(MetaKeys.job(999_999), job)), "ADMIN");
   }
 
   @Test
@@ -468,8 +460,7 @@ class StoreGrantsIT {
     }
     long commit = now().value();
 
-    ChangeRange changes =
-        ChangeRange.state(decoy.primary(), backdated.primary().next(), now());
+    ChangeRange changes = ChangeRange.state(decoy.primary(), backdated.primary().next(), now());
     assertThat(admin.await(admin.transactions().changes(changes)).changes()).isEmpty();
 
     assertThat(backdated.commit(backdated.primary(), commit).hasCommitTsExpired()).isTrue();

@@ -1,10 +1,10 @@
 package io.arrowraft.client;
 
-import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.TransactionAbortedException;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.internal.txn.WritableTransaction;
 import io.arrowraft.client.options.TransactionOptions;

@@ -110,7 +110,7 @@ public final class MemberService {
                                     request.getMemberId() == directory.self().id()
                                         && directory.leader().isPresent())
                                 .setVersion(ProtocolVersion.CURRENT.toString())
-.setAcknowledgedIndex(acknowledged.of(request.getCallerId()))
+                                .setAcknowledgedIndex(acknowledged.of(request.getCallerId()))
                                 .build())))
         .unary(MemberRpc.ASK, (request, call) -> service.handleForwarded(request))
         .build();

@@ -68,7 +68,8 @@ public final class MembershipMaintainer {
       MemberLog log,
       MemberChanges changes,
       ClusterVersionUpdater versions,
-      AllocationGate allocations, AcknowledgedEntries acknowledged) {}
+      AllocationGate allocations,
+      AcknowledgedEntries acknowledged) {}
 
   public MembershipMaintainer(
       Components components,

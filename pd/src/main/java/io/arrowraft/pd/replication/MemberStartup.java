@@ -1,10 +1,10 @@
 package io.arrowraft.pd.replication;
 
-import io.arrowraft.runtime.Async;
 import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.state.StateWrite;
 import io.arrowraft.proto.pd.MemberIdentity;
 import io.arrowraft.raft.log.LogStore;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.WorkerPool;
 import java.util.List;

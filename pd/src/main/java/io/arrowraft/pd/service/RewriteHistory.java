@@ -1,9 +1,9 @@
 package io.arrowraft.pd.service;
 
-import io.arrowraft.pd.state.StateCopies;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
+import io.arrowraft.pd.state.StateCopies;
 import io.arrowraft.proto.pd.ListRewritesRequest;
 import io.arrowraft.proto.pd.ListRewritesResponse;
 import io.arrowraft.proto.pd.RecordRewriteRequest;

@@ -1,7 +1,5 @@
 package io.arrowraft.embedded.api;
 
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.table.TableKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,10 +10,12 @@ import io.arrowraft.client.Table;
 import io.arrowraft.client.Transaction;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.options.TransactionOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.arrowraft.runtime.security;
 
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -155,9 +155,11 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
       long id, BatchedCall own, FieldDescriptor kind, Message response, Throwable failure) {
     if (failure == null) {
       enqueueResponse(new ReadyResponse(id, BatchedMethods.response(kind, response), own));
-    } else if (Async.cause(failure) instanceof RpcException rpc && rpc.status() == RpcStatus.UNKNOWN) {
+    } else if (Async.cause(failure) instanceof RpcException rpc
+        && rpc.status() == RpcStatus.UNKNOWN) {
       // TiKV's Go client treats a response without a type as a failed RPC, and retries at once.
-      enqueueResponse(new ReadyResponse(id, BatchCommandsResponse.Response.getDefaultInstance(), own));
+      enqueueResponse(
+          new ReadyResponse(id, BatchCommandsResponse.Response.getDefaultInstance(), own));
     } else if (Async.cause(failure) instanceof RpcException rpc && rpc.outcomeUnknown()) {
       // Send no response: the request may still take effect, and a region error would tell the
       // client that it cannot.

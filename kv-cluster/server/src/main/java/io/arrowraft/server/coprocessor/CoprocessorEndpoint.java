@@ -1,6 +1,5 @@
 package io.arrowraft.server.coprocessor;
 
-import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.coprocessor.engine.ExecutionLimits;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanCodec;
@@ -25,6 +24,7 @@ import io.arrowraft.server.columnar.ChunkLocator;
 import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MeteredCall;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
@@ -77,7 +77,8 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       CoprocessorCounters counters,
       ColumnarTier columnar,
       ChunkLocator chunks,
-      FlowController flow, GrantGuard grants) {}
+      FlowController flow,
+      GrantGuard grants) {}
 
   /**
    * A request to execute.

@@ -1,6 +1,5 @@
 package io.arrowraft.server.grants;
 
-import io.arrowraft.storage.mvcc.ReadView;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -31,6 +30,7 @@ import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.storage.mvcc.Lock;
+import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.storage.txn.LockOwner;
 import io.arrowraft.storage.txn.TxnError;
 import io.arrowraft.storage.txn.TxnResult;

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a read pass a lock only if the lock's own primary key permits it. A reader names the
- * transactions that it has checked by their start timestamps, but any user can write locks with
- * the same timestamp and another primary key. No reader is exempt, because it is the victim.
+ * transactions that it has checked by their start timestamps, but any user can write locks with the
+ * same timestamp and another primary key. No reader is exempt, because it is the victim.
  *
  * <p>A lock that is not verified yet blocks the read, and its status is checked in the background
  * while the client retries. Thread-safe.

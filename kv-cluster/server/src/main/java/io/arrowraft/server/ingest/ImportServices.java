@@ -1,6 +1,5 @@
 package io.arrowraft.server.ingest;
 
-import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.proto.importsst.GetModeResponse;
 import io.arrowraft.proto.importsst.ImportSSTGrpc;
 import io.arrowraft.proto.importsst.IngestResponse;
@@ -33,6 +32,7 @@ import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.flow.FlowController;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.RegionContext;
@@ -104,7 +104,8 @@ public final class ImportServices {
    * @param maxTsLimit upper limit on the commit timestamps of imported versions
    * @param rewrites makes the imports of other clients known to backups
    */
-  public record Admission(FlowController flow, MaxTsLimit maxTsLimit, RewriteRecorder rewrites, GrantGuard grants) {}
+  public record Admission(
+      FlowController flow, MaxTsLimit maxTsLimit, RewriteRecorder rewrites, GrantGuard grants) {}
 
   /**
    * Creates the services.

@@ -1,6 +1,5 @@
 package io.arrowraft.server.service;
 
-import io.arrowraft.server.grants.GrantGuard;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.arrowraft.keys.Bytes;
@@ -17,6 +16,7 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.server.changes.RecentChanges;
 import io.arrowraft.server.flow.MemoryGuard;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.slowlog.SlowLog;
 import io.arrowraft.server.txn.ChangeReads;
@@ -66,7 +66,8 @@ final class ChangeRequests {
       SnapshotReads reads,
       MemoryLocks memoryLocks,
       TimestampSync sync,
-      RecentChanges recent, GrantGuard grants) {
+      RecentChanges recent,
+      GrantGuard grants) {
     this.gate = gate;
     this.responder = responder;
     this.reads = reads;

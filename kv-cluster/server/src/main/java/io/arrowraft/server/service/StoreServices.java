@@ -173,7 +173,8 @@ public final class StoreServices implements AutoCloseable {
     this.services =
         List.of(
             tikv.bind(activity, memory, batchStreams, served.grants()),
-            new ChangeRequests(gate, responder, reads, memoryLocks, sync, recentChanges, served.grants())
+            new ChangeRequests(
+                    gate, responder, reads, memoryLocks, sync, recentChanges, served.grants())
                 .bind(activity.slowLog(), memory),
             activity.service(environment.loops().newPool("activity", 1, ACTIVITY_REQUESTS_MAX)));
   }
@@ -208,7 +209,8 @@ public final class StoreServices implements AutoCloseable {
             counters,
             columnar,
             new ChunkLocator(columnar, served.otherStores(), timers, environment.time()),
-            flow, served.grants()),
+            flow,
+            served.grants()),
         activity.queries(),
         config);
   }

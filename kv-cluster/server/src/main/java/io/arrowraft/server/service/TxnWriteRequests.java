@@ -1,11 +1,9 @@
 package io.arrowraft.server.service;
 
-import io.arrowraft.runtime.rpc.RpcStatus;
-import io.arrowraft.runtime.rpc.RpcException;
-import io.arrowraft.proto.errorpb.Error;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.kvrpcpb.Action;
 import io.arrowraft.proto.kvrpcpb.BatchRollbackRequest;
 import io.arrowraft.proto.kvrpcpb.BatchRollbackResponse;
@@ -27,6 +25,8 @@ import io.arrowraft.proto.kvrpcpb.TxnHeartBeatRequest;
 import io.arrowraft.proto.kvrpcpb.TxnHeartBeatResponse;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.UndeterminedResultException;
 import io.arrowraft.server.txn.InternalCall;
@@ -68,7 +68,10 @@ final class TxnWriteRequests {
   CompletionStage<PrewriteResponse> prewrite(PrewriteRequest request, RpcCall call) {
     return responder.respond(
         ErrorResponseFactory.transactional(
-            error -> PrewriteResponse.newBuilder().setRegionError(understood(error, request.getContext())).build(),
+            error ->
+                PrewriteResponse.newBuilder()
+                    .setRegionError(understood(error, request.getContext()))
+                    .build(),
             error -> PrewriteResponse.newBuilder().addErrors(error).build()),
         () -> {
           RegionContext region = gate.admit(request, request.getContext(), call);
@@ -133,7 +136,10 @@ final class TxnWriteRequests {
   CompletionStage<CommitResponse> commit(CommitRequest request, RpcCall call) {
     ErrorResponseFactory<CommitResponse> form =
         ErrorResponseFactory.transactional(
-            error -> CommitResponse.newBuilder().setRegionError(understood(error, request.getContext())).build(),
+            error ->
+                CommitResponse.newBuilder()
+                    .setRegionError(understood(error, request.getContext()))
+                    .build(),
             error -> CommitResponse.newBuilder().setError(error).build());
     return responder.respond(
         form,

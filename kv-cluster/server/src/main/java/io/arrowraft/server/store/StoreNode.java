@@ -281,7 +281,8 @@ public final class StoreNode implements AutoCloseable {
             storage.data(),
             regions.regions(),
             config.imports().withApi(config.services().api()),
-            new ImportServices.Admission(services.flow(), services.maxTsLimit(), pd::recordRewrite, grants),
+            new ImportServices.Admission(
+                services.flow(), services.maxTsLimit(), pd::recordRewrite, grants),
             new RemoteFiles(client, addresses),
             transportLoop);
     imports.start();

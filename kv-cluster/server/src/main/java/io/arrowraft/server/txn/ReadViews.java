@@ -1,7 +1,7 @@
 package io.arrowraft.server.txn;
 
-import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.proto.kvrpcpb.Context;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.storage.mvcc.ReadView;
 import java.util.HashSet;
 import java.util.Optional;
@@ -23,7 +23,8 @@ public final class ReadViews {
                     readTs,
                     isolation,
                     new HashSet<>(context.getResolvedLocksList()),
-                    new HashSet<>(context.getCommittedLocksList()), grants.lockVerifier()));
+                    new HashSet<>(context.getCommittedLocksList()),
+                    grants.lockVerifier()));
   }
 
   private static Optional<ReadView.Isolation> isolation(Context context) {

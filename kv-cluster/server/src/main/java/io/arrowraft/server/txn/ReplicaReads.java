@@ -67,9 +67,10 @@ public final class ReplicaReads implements ReadGuard {
   }
 
   private static ReadQuestion.Builder description(ReadView view) {
-    ReadQuestion.Builder description = ReadQuestion.newBuilder()
-        .setReadTs(view.readTs())
-        .setReadCommitted(view.isolation() == ReadView.Isolation.READ_COMMITTED);
+    ReadQuestion.Builder description =
+        ReadQuestion.newBuilder()
+            .setReadTs(view.readTs())
+            .setReadCommitted(view.isolation() == ReadView.Isolation.READ_COMMITTED);
     // The leader does not verify these sets. Its in-memory locks block a read only briefly.
     return view.verifier().equals(ReadView.Verifier.NONE)
         ? description

@@ -1,6 +1,5 @@
 package io.arrowraft.server.batch;
 
-import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import static io.arrowraft.server.fakes.TikvFixture.context;
 import static io.arrowraft.server.fakes.TikvFixture.prewrite;
 import static io.arrowraft.server.fakes.TikvFixture.put;
@@ -8,6 +7,7 @@ import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.proto.kvrpcpb.BatchRollbackRequest;
+import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import io.arrowraft.proto.kvrpcpb.DeleteRangeRequest;
 import io.arrowraft.proto.kvrpcpb.GetRequest;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockRequest;

@@ -1,6 +1,5 @@
 package io.arrowraft.server.fakes;
 
-import io.arrowraft.server.region.UndeterminedResultException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -18,6 +17,7 @@ import io.arrowraft.server.region.RegionObservers;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.region.UndeterminedResultException;
 import io.arrowraft.server.state.LocalSafePoint;
 import io.arrowraft.server.state.Mutations;
 import io.arrowraft.storage.engine.SortedFiles;
@@ -213,7 +213,8 @@ public final class InMemoryRegions implements RegionStore {
     }
     apply.run();
     return undetermined
-        ? CompletableFuture.failedFuture(new UndeterminedResultException(request.regionId(), "lost"))
+        ? CompletableFuture.failedFuture(
+            new UndeterminedResultException(request.regionId(), "lost"))
         : done;
   }
 

@@ -1,10 +1,10 @@
 package io.arrowraft.server.grants;
 
-import io.arrowraft.keys.KeyRange;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.deadlock.WaitForEntry;
 import io.arrowraft.proto.kvrpcpb.Deadlock;
 import io.arrowraft.proto.kvrpcpb.GetRequest;

@@ -1,6 +1,5 @@
 package io.arrowraft.server.peer;
 
-import io.arrowraft.server.grants.GrantGuard;
 import static io.arrowraft.server.ingest.ImportFixture.meta;
 import static io.arrowraft.server.ingest.ImportFixture.raw;
 import static io.arrowraft.server.ingest.ImportFixture.versions;
@@ -38,6 +37,7 @@ import io.arrowraft.server.consistency.ConsistencyReport;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.FlowLimits;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.ingest.ImportFixture;
 import io.arrowraft.server.ingest.ImportServices;
 import io.arrowraft.server.ingest.IngestConfig;
@@ -149,7 +149,8 @@ class IngestClusterTest {
             new ImportServices.Admission(
                 new FlowController(FlowLimits.defaults(), cluster.world, environment.meters()),
                 new MaxTsLimit(cluster.world, () -> CompletableFuture.completedFuture(TS)),
-                RewriteRecorder.NONE, GrantGuard.NONE),
+                RewriteRecorder.NONE,
+                GrantGuard.NONE),
             new OtherStores(),
             environment.loops().newLoop("import-timers"));
     services.start();

@@ -34,7 +34,6 @@ public record ReadView(
     boolean confirms(Lock lock, long readTs, Verdict claimed);
   }
 
-
   /** The isolation level of a read. */
   public enum Isolation {
     /** Locks block the read, so the result is exactly the state as of the timestamp. */
@@ -86,10 +85,12 @@ public record ReadView(
         || lock.type() == LockType.LOCK
         || lock.isPessimistic()
         || Timestamps.isAfter(lock.earliestCommitTs(), readTs)
-        || (bypassLocks.contains(lock.startTs()) && verifier.confirms(lock, readTs, Verdict.IGNORE))) {
+        || (bypassLocks.contains(lock.startTs())
+            && verifier.confirms(lock, readTs, Verdict.IGNORE))) {
       return Verdict.IGNORE;
     }
-    if (accessLocks.contains(lock.startTs()) && verifier.confirms(lock, readTs, Verdict.READ_THROUGH)) {
+    if (accessLocks.contains(lock.startTs())
+        && verifier.confirms(lock, readTs, Verdict.READ_THROUGH)) {
       return Verdict.READ_THROUGH;
     }
     // A read of the latest data can ignore a primary lock, because the transaction has not

@@ -1,6 +1,5 @@
 package io.arrowraft.client.internal.grants;
 
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.internal.AsyncClient;
@@ -8,6 +7,7 @@ import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.TimeSource;

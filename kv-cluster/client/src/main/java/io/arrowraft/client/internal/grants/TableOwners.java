@@ -1,15 +1,15 @@
 package io.arrowraft.client.internal.grants;
 
-import io.arrowraft.table.TableKeys;
-import io.arrowraft.keys.Memcomparable;
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.keyvalue.CommittedChange;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.Comparator;
