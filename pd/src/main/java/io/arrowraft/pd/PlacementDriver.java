@@ -172,7 +172,7 @@ public final class PlacementDriver {
    */
   public CompletableFuture<Long> start() {
     List<RpcService> services =
-        new ArrayList<>(PdService.of(directory, leader, loop, environment.time()));
+        new ArrayList<>(PdService.of(directory, leader, client, loop, environment.time()));
     services.add(
         MemberService.of(
             directory,

@@ -65,7 +65,7 @@ final class PdHarness {
           new UnreachableRpcClient(),
           loop);
   private final List<RpcService> services =
-      RequestLimits.guard(PdService.of(directory, leader, loop, loop), RequestLimits.InBand.NEVER);
+      RequestLimits.guard(PdService.of(directory, leader, new UnreachableRpcClient(), loop, loop), RequestLimits.InBand.NEVER);
 
   PdHarness lead() {
     leadership.elected();

@@ -1,5 +1,8 @@
 package io.arrowraft.embedded;
 
+import io.arrowraft.pd.client.RangeStatistics;
+import io.arrowraft.proto.kvrpcpb.SplitRegionResponse;
+import io.arrowraft.proto.kvrpcpb.SplitRegionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -552,6 +555,48 @@ class StoreGrantsIT {
     assertThat(begin(client, key).scanLocks(rows).getLocksList()).isEmpty();
     assertThat(begin(admin, key).scanLocks(rows).getLocksList()).isEmpty();
     assertThat(read(admin, key)).isPresent();
+  }
+
+  @Test
+  void regionsRevealNoKeysOfATableWithoutAGrant() {
+    Table<Row> own = create(adminDatabase, "bounds.own");
+    Table<Row> other = create(adminDatabase, "bounds.other");
+    grant("bounds", "own", ALL);
+    admin.await(
+        admin.split(
+            KeySpace.TRANSACTIONAL, List.of(keyIn(own, 2), keyIn(other, 2), keyIn(other, 9))));
+    Bytes boundary = KeySpace.TRANSACTIONAL.regionKey(keyIn(other, 2));
+    Bytes before = KeySpace.TRANSACTIONAL.regionKey(keyIn(other, 1));
+    while (admin.await(admin.placement().region(before)).map(region -> region.meta().getEndKey())
+        .filter(wire(boundary)::equals).isEmpty()) {
+      now();
+    }
+
+    for (Bytes key : List.of(KeySpace.TRANSACTIONAL.regionKey(keyIn(own, 2)), before, boundary)) {
+      assertThat(reveals(client.await(client.placement().region(key)).orElseThrow().meta(), boundary))
+          .isFalse();
+    }
+    Bytes after = KeySpace.TRANSACTIONAL.regionKey(keyIn(other, 3));
+    assertThat(client.await(client.placement().rangeStatistics(before, after)))
+        .extracting(RangeStatistics::regions)
+        .isEqualTo(client.await(client.placement().rangeStatistics(boundary, after)).regions());
+    SplitRegionResponse split =
+        call(
+            client,
+            RpcMethods.of(TikvGrpc.getSplitRegionMethod()),
+            context ->
+                SplitRegionRequest.newBuilder()
+                    .setContext(context)
+                    .addSplitKeys(wire(keyIn(own, 5)))
+                    .build(),
+            keyIn(own, 5));
+    assertThat(reveals(split, boundary)).isFalse();
+    assertThat(database.table("bounds.own").scan().descending().list()).hasSize(2);
+    assertDenied(() -> read(client, keyIn(other, 2)), "lacks the SELECT privilege");
+
+    // The client has cached a placeholder and a shrunk region.
+    grant("bounds", "", "SELECT");
+    assertThat(database.table("bounds.other").scan().list()).containsExactly(row(1), row(2));
   }
 
   @Test

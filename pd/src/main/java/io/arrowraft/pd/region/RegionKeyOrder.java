@@ -22,7 +22,7 @@ public final class RegionKeyOrder {
   }
 
   /** Returns whether a range with the exclusive end key {@code end} extends beyond {@code key}. */
-  static boolean endsAfter(ByteString end, ByteString key) {
+  public static boolean endsAfter(ByteString end, ByteString key) {
     return end.isEmpty() || compare(end, key) > 0;
   }
 }

@@ -201,17 +201,6 @@ public final class RegionTree {
         .filter(region -> region.contains(key));
   }
 
-  /** Returns the region immediately before the region that contains {@code key}. */
-  public Optional<RegionInfo> findPrevious(ByteString key) {
-    return find(key)
-        .map(RegionInfo::startKey)
-        .flatMap(
-            start ->
-                Optional.ofNullable(byStart.lowerEntry(start))
-                    .map(Map.Entry::getValue)
-                    .filter(before -> before.endKey().equals(start)));
-  }
-
   /** Returns the region with the given id. */
   public Optional<RegionInfo> find(long id) {
     return Optional.ofNullable(byId.get(id));

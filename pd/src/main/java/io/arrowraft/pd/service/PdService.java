@@ -1,5 +1,6 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.proto.keyspacepb.KeyspaceGrpc;
 import io.arrowraft.proto.pd.GarbageCollectionGrpc;
 import io.arrowraft.proto.pd.JobsGrpc;
@@ -35,10 +36,11 @@ public final class PdService {
    * @param loop event loop that owns {@code leader}
    */
   public static List<RpcService> of(
-      Members members, LeaderState leader, EventLoop loop, TimeSource time) {
+      Members members, LeaderState leader, RpcClient client, EventLoop loop, TimeSource time) {
+    RegionVisibility visibility = new RegionVisibility(leader, client, loop);
     return List.of(
-        placement(members, leader, loop, time),
-        statistics(leader, loop),
+        placement(members, leader, visibility, loop, time),
+        statistics(leader, visibility, loop),
         gc(leader, loop),
         schemaLeases(leader, loop),
         jobs(leader, loop),
@@ -65,12 +67,12 @@ public final class PdService {
     return service.build();
   }
 
-  private static RpcService statistics(LeaderState leader, EventLoop loop) {
+  private static RpcService statistics(LeaderState leader, RegionVisibility visibility, EventLoop loop) {
     RpcService.Builder service = RpcService.named(StatisticsGrpc.SERVICE_NAME);
     PdRpcBindings bindings = new PdRpcBindings(service, leader, loop);
-    new StatisticsHandlers(leader.regions()).bind(bindings);
-    new RecoveryHistory(leader).bind(bindings);
-    new RewriteHistory(leader).bind(bindings);
+    new StatisticsHandlers(leader.regions()).bind(bindings, visibility);
+    new RecoveryHistory(leader).bind(bindings, visibility);
+    new RewriteHistory(leader).bind(bindings, visibility);
     TimestampHandlers.bindClockLeads(bindings);
     return service.build();
   }
@@ -88,7 +90,7 @@ public final class PdService {
   }
 
   private static RpcService placement(
-      Members members, LeaderState leader, EventLoop loop, TimeSource time) {
+      Members members, LeaderState leader, RegionVisibility visibility, EventLoop loop, TimeSource time) {
     RpcService.Builder service = RpcService.named(PDGrpc.SERVICE_NAME);
     PdRpcBindings bindings = new PdRpcBindings(service, leader, loop);
     new MemberHandlers(members).bind(bindings);
@@ -96,8 +98,8 @@ public final class PdService {
     new TimestampHandlers(leader, clients).bind(bindings);
     new ClusterHandlers(leader).bind(bindings);
     new StoreHandlers(leader, time).bind(bindings);
-    new RoutingHandlers(leader.regions(), clients).bind(bindings);
-    new QueryRegionHandler(leader, clients).bind(bindings);
+    new RoutingHandlers(visibility, clients).bind(bindings);
+    new QueryRegionHandler(leader, visibility, clients).bind(bindings);
     new HeartbeatHandlers(leader).bind(bindings);
     new SplitHandlers(leader, loop, time).bind(bindings);
     new ScatterHandlers(leader).bind(bindings);

@@ -1,5 +1,7 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.runtime.Async;
+import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionTree;
@@ -31,12 +33,12 @@ final class QueryRegionHandler {
   private static final int QUERIES_MAX = 50_000;
 
   private final LeaderState leader;
-  private final RegionTree regions;
+  private final RegionVisibility visibility;
   private final ClientClassifier clients;
 
-  QueryRegionHandler(LeaderState leader, ClientClassifier clients) {
+  QueryRegionHandler(LeaderState leader, RegionVisibility visibility, ClientClassifier clients) {
     this.leader = leader;
-    this.regions = leader.regions();
+    this.visibility = visibility;
     this.clients = clients;
   }
 
@@ -46,7 +48,7 @@ final class QueryRegionHandler {
         PacedStream.of((responses, call) -> new Requests(responses, call, bindings.loop())));
   }
 
-  private QueryRegionResponse respond(QueryRegionRequest request, RpcCall call) {
+  private QueryRegionResponse respond(QueryRegionRequest request, VisibleRegions regions, RpcCall call) {
     Headers.require(leader, request.getHeader());
     long clusterId = leader.state().clusterId();
     int queries = request.getIdsCount() + request.getKeysCount() + request.getPrevKeysCount();
@@ -113,6 +115,9 @@ final class QueryRegionHandler {
     private final RpcCall call;
     private final EventLoop loop;
 
+    /** Completes when all received requests have been handled. Confined to the event loop. */
+    private CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
+
     Requests(RpcStream<QueryRegionResponse> responses, RpcCall call, EventLoop loop) {
       this.responses = responses;
       this.call = call;
@@ -124,18 +129,23 @@ final class QueryRegionHandler {
     public void onMessage(QueryRegionRequest request) {
       loop.execute(
           () -> {
-            try {
-              responses.send(respond(request, call));
-              responses.request(1);
-            } catch (RuntimeException rejected) {
-              responses.fail(Headers.toRpcException(rejected));
-            }
+            sent = sent.thenCompose(earlier -> visibility.of(call))
+                .thenAccept(
+                    regions -> {
+                      responses.send(respond(request, regions, call));
+                      responses.request(1);
+                    })
+                .exceptionally(
+                    rejected -> {
+                      responses.fail(Headers.toRpcException(Async.cause(rejected)));
+                      return null;
+                    });
           });
     }
 
     @Override
     public void onComplete() {
-      loop.execute(responses::complete);
+      loop.execute(() -> sent.thenRun(responses::complete));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.runtime.rpc.RpcCall;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
@@ -47,16 +48,26 @@ public final class RecoveryHistory {
     return missing.isEmpty();
   }
 
-  void bind(PdRpcBindings bindings) {
+  void bind(PdRpcBindings bindings, RegionVisibility visibility) {
     bindings.always(
         StatisticsGrpc.getLastRecoveryMethod(),
         LastRecoveryRequest::getHeader,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
+            last(request, visibility, call).thenApply(last ->
                 LastRecoveryResponse.newBuilder()
                     .setHeader(ok)
-                    .setTimestamp(last(hex(request.getStartKey()), hex(request.getEndKey())))
+                    .setTimestamp(last)
                     .build()));
+  }
+
+  private CompletableFuture<Long> last(
+      LastRecoveryRequest request, RegionVisibility visibility, RpcCall call) {
+    return entries().isEmpty()
+        ? CompletableFuture.completedFuture(0L)
+        : visibility
+            .of(call)
+            .thenApply(visible -> visible.widened(request.getStartKey(), request.getEndKey()))
+            .thenApply(range -> last(hex(range.getStartKey()), hex(range.getEndKey())));
   }
 
   /** Hexadecimal strings sort like the keys that they encode. */

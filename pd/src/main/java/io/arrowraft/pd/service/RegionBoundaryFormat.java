@@ -47,8 +47,8 @@ enum RegionBoundaryFormat {
    * Returns the nearest region before the region that contains {@code key}, skipping regions whose
    * range is empty in this format.
    */
-  Optional<RegionInfo> previous(RegionTree regions, ByteString key) {
-    Optional<RegionInfo> found = regions.findPrevious(key);
+  Optional<RegionInfo> previous(VisibleRegions regions, ByteString key) {
+    Optional<RegionInfo> found = regions.find(key).flatMap(regions::before);
     while (found.isPresent() && !shows(found.get())) {
       found = regions.before(found.get());
     }

@@ -1,5 +1,6 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.proto.pdpb.KeyRange;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
@@ -63,7 +64,7 @@ final class RewriteHistory {
     this.leader = leader;
   }
 
-  void bind(PdRpcBindings bindings) {
+  void bind(PdRpcBindings bindings, RegionVisibility visibility) {
     bindings.always(
         StatisticsGrpc.getRecordRewriteMethod(),
         RecordRewriteRequest::getHeader,
@@ -73,8 +74,22 @@ final class RewriteHistory {
     bindings.always(
         StatisticsGrpc.getListRewritesMethod(),
         ListRewritesRequest::getHeader,
-        (request, ok, call) ->
-            CompletableFuture.completedFuture(since(request.getAfter()).setHeader(ok).build()));
+        (request, ok, call) -> {
+          ListRewritesResponse.Builder response = since(request.getAfter()).setHeader(ok);
+          return response.getRangesCount() == 0
+              ? CompletableFuture.completedFuture(response.build())
+              : visibility.of(call).thenApply(visible -> widened(response, visible));
+        });
+  }
+
+  /** The bounds of an import are the keys of its first and last row. */
+  private static ListRewritesResponse widened(
+      ListRewritesResponse.Builder response, VisibleRegions visible) {
+    for (var range : response.getRangesBuilderList()) {
+      KeyRange wider = visible.widened(range.getStartKey(), range.getEndKey());
+      range.setStartKey(wider.getStartKey()).setEndKey(wider.getEndKey());
+    }
+    return response.build();
   }
 
   CompletableFuture<PdResult> record(ByteString start, ByteString end) {

@@ -32,11 +32,11 @@ final class RoutingHandlers {
   /** Maximum number of regions per response. */
   private static final int REGIONS_MAX = 50_000;
 
-  private final RegionTree regions;
+  private final RegionVisibility visibility;
   private final ClientClassifier clients;
 
-  RoutingHandlers(RegionTree regions, ClientClassifier clients) {
-    this.regions = regions;
+  RoutingHandlers(RegionVisibility visibility, ClientClassifier clients) {
+    this.visibility = visibility;
     this.clients = clients;
   }
 
@@ -46,20 +46,20 @@ final class RoutingHandlers {
         GetRegionRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
+            visibility.of(call).thenApply(regions -> 
                 toResponse(ok, regions.find(request.getRegionKey()), view(request, call))));
     bindings.bootstrapped(
         PDGrpc.getGetPrevRegionMethod(),
         GetRegionRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(previous(request, ok, view(request, call))));
+            visibility.of(call).thenApply(regions -> toResponse(ok, view(request, call).previous(regions, request.getRegionKey()), view(request, call))));
     bindings.bootstrapped(
         PDGrpc.getGetRegionByIDMethod(),
         GetRegionByIDRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
+            visibility.of(call).thenApply(regions -> 
                 toResponse(
                     ok,
                     regions.find(request.getRegionId()),
@@ -69,9 +69,8 @@ final class RoutingHandlers {
         ScanRegionsRequest::getHeader,
         header -> ScanRegionsResponse.newBuilder().setHeader(header).build(),
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
-                scan(
-                    request,
+            visibility.of(call).thenApply(regions -> 
+                scan(regions, request,
                     ok,
                     clients.view(
                         request.getHeader(),
@@ -82,9 +81,8 @@ final class RoutingHandlers {
         BatchScanRegionsRequest::getHeader,
         header -> BatchScanRegionsResponse.newBuilder().setHeader(header).build(),
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
-                batchScan(
-                    request,
+            visibility.of(call).thenApply(regions -> 
+                batchScan(regions, request,
                     ok,
                     clients.view(request.getHeader(), call, keys(request.getRangesList())))));
   }
@@ -97,11 +95,6 @@ final class RoutingHandlers {
     return ranges.stream()
         .flatMap(range -> Stream.of(range.getStartKey(), range.getEndKey()))
         .toList();
-  }
-
-  private GetRegionResponse previous(
-      GetRegionRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
-    return toResponse(ok, view.previous(regions, request.getRegionKey()), view);
   }
 
   private static GetRegionResponse emptyResponse(ResponseHeader header) {
@@ -134,7 +127,7 @@ final class RoutingHandlers {
     return message.build();
   }
 
-  private ScanRegionsResponse scan(
+  private static ScanRegionsResponse scan(VisibleRegions regions, 
       ScanRegionsRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
     ScanRegionsResponse.Builder response = ScanRegionsResponse.newBuilder().setHeader(ok);
     int limit = limit(request.getLimit());
@@ -150,7 +143,7 @@ final class RoutingHandlers {
     return response.build();
   }
 
-  private BatchScanRegionsResponse batchScan(
+  private static BatchScanRegionsResponse batchScan(VisibleRegions regions, 
       BatchScanRegionsRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
     requireSortedAndDisjoint(request.getRangesList());
     BatchScanRegionsResponse.Builder response = BatchScanRegionsResponse.newBuilder();

@@ -1,5 +1,6 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.proto.pdpb.KeyRange;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.metapb.Peer;
@@ -22,21 +23,21 @@ final class StatisticsHandlers {
     this.regions = regions;
   }
 
-  void bind(PdRpcBindings bindings) {
+  void bind(PdRpcBindings bindings, RegionVisibility visibility) {
     bindings.bootstrapped(
         StatisticsGrpc.getRangeStatisticsMethod(),
         RangeStatisticsRequest::getHeader,
         header -> RangeStatisticsResponse.newBuilder().setHeader(header).build(),
-        (request, ok, call) -> CompletableFuture.completedFuture(sum(request, ok)));
+        (request, ok, call) -> visibility.of(call).thenApply(visible -> sum(visible.widened(request.getStartKey(), request.getEndKey()), ok)));
   }
 
-  private RangeStatisticsResponse sum(RangeStatisticsRequest request, ResponseHeader ok) {
+  private RangeStatisticsResponse sum(KeyRange range, ResponseHeader ok) {
     long count = 0;
     long bytes = 0;
     long keys = 0;
     TreeMap<Long, StoreLoad.Builder> stores = new TreeMap<>();
     for (RegionInfo region :
-        regions.scan(request.getStartKey(), request.getEndKey(), Integer.MAX_VALUE)) {
+        regions.scan(range.getStartKey(), range.getEndKey(), Integer.MAX_VALUE)) {
       count++;
       bytes += region.approximateBytes();
       keys += region.approximateKeys();

@@ -118,7 +118,7 @@ class RegionTreeTest {
         .isEqualTo(new ReportOutcome.Accepted(true, List.of(1L)));
     assertThat(tree.report(region(1, 0, 4, 1, 2, 5)))
         .isEqualTo(new ReportOutcome.Accepted(true, List.of()));
-    assertThat(tree.findPrevious(key(4))).map(RegionInfo::id).contains(1L);
+    assertThat(tree.find(key(4)).flatMap(tree::before)).map(RegionInfo::id).contains(1L);
   }
 
   @Test

@@ -106,6 +106,12 @@ public interface GrantAuthority {
   /** Resolves, or waits for, the locks in a range whose transactions started by {@code maxTs}. */
   CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, long maxTs);
 
+  /**
+   * Returns the ranges to which a user has no access of any kind, from the current grants. The keys
+   * are encoded, and the ranges are sorted and neither overlap nor touch.
+   */
+  CompletableFuture<List<KeyRange>> hiddenRanges(String user);
+
   /** Returns a predicate for the keys that a response may reveal to a user. */
   CompletableFuture<Predicate<Bytes>> visibleKeys(String user);
 }

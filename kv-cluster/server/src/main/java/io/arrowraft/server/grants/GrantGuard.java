@@ -1,5 +1,7 @@
 package io.arrowraft.server.grants;
 
+import io.arrowraft.proto.grants.HiddenRangesResponse;
+import io.arrowraft.proto.grants.HiddenRangesRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -59,6 +61,8 @@ public final class GrantGuard {
       RpcMethods.of(GrantsGrpc.getReserveTableIdMethod());
   private static final RpcMethod<DelegatedRequest, DelegatedResponse> RUN =
       RpcMethods.of(GrantsGrpc.getRunSchemaChangeMethod());
+  private static final RpcMethod<HiddenRangesRequest, HiddenRangesResponse> HIDDEN =
+      RpcMethods.of(GrantsGrpc.getHiddenRangesMethod());
 
   private final GrantAuthority authority;
   private final EventLoop timers;
@@ -145,7 +149,20 @@ public final class GrantGuard {
     return RpcService.named(GrantsGrpc.SERVICE_NAME)
         .unary(RESERVE, (request, call) -> delegated(RESERVE, call, () -> reserve(request, call)))
         .unary(RUN, (request, call) -> delegated(RUN, call, () -> run(request, call)))
+        .unary(HIDDEN, (request, call) -> hiddenRanges(request, call))
         .build();
+  }
+
+  private CompletionStage<HiddenRangesResponse> hiddenRanges(
+      HiddenRangesRequest request, RpcCall call) {
+    if (authority == null) {
+      throw new RpcException(RpcStatus.FAILED_PRECONDITION, "This store does not enforce grants.");
+    }
+    return once(
+        authority.hiddenRanges(request.getUser()).thenApply(HiddenKeys::response),
+        HIDDEN,
+        call,
+        CompletableFuture::completedFuture);
   }
 
   private CompletionStage<DelegatedResponse> delegated(

@@ -1,5 +1,11 @@
 package io.arrowraft.server.grants;
 
+import io.arrowraft.proto.grants.HiddenRangesResponse;
+import java.util.stream.Stream;
+import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.proto.errorpb.KeyNotInRegion;
+import io.arrowraft.proto.metapb.Region;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -22,7 +28,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 
 /**
- * Removes the keys of other transactions from a response unless the user may read them.
+ * Removes the keys of other transactions and the boundaries of regions from a response, unless the
+ * user may read them. A client requests an omitted region from the placement driver.
  *
  * <p>A client needs a lock's primary key to resolve the lock. A hidden primary key is therefore
  * replaced by an alias, which consists of the locked key and a suffix. The client sends the alias
@@ -32,7 +39,7 @@ record HiddenKeys(Predicate<Bytes> visible) {
   private static final ByteString ALIAS_SUFFIX = ByteString.copyFromUtf8("\0\1primary");
   private static final long ALIVE_MILLIS = 1_000;
   private static final Set<Descriptor> WITH_KEYS =
-      Set.of(LockInfo.getDescriptor(), MvccLock.getDescriptor(), Deadlock.getDescriptor());
+      Set.of(LockInfo.getDescriptor(), MvccLock.getDescriptor(), Deadlock.getDescriptor(), Region.getDescriptor(), KeyNotInRegion.getDescriptor());
 
   /** For each message type, the fields that can lead to one of {@link #WITH_KEYS}. */
   private static final ConcurrentMap<Descriptor, List<FieldDescriptor>> PATHS =
@@ -62,7 +69,18 @@ record HiddenKeys(Predicate<Bytes> visible) {
         .build();
   }
 
-  /** Returns whether a message contains a lock or a deadlock, at any depth. */
+  static HiddenRangesResponse response(List<KeyRange> hidden) {
+    HiddenRangesResponse.Builder response = HiddenRangesResponse.newBuilder();
+    for (KeyRange range : hidden) {
+      response
+          .addRangesBuilder()
+          .setStartKey(ByteString.copyFrom(range.start().unsafeArray()))
+          .setEndKey(ByteString.copyFrom(range.end().unsafeArray()));
+    }
+    return response.build();
+  }
+
+  /** Returns whether a message contains a lock, a deadlock or a region, at any depth. */
   static boolean mayApplyTo(Message message) {
     if (WITH_KEYS.contains(message.getDescriptorForType())) {
       return true;
@@ -109,16 +127,29 @@ record HiddenKeys(Predicate<Bytes> visible) {
     if (message instanceof Deadlock deadlock) {
       return removeFromDeadlock(deadlock);
     }
+    if (message instanceof KeyNotInRegion outside) {
+      return outside.toBuilder().clearStartKey().clearEndKey().build();
+    }
     Message.Builder shown = message.toBuilder();
     for (FieldDescriptor field : paths(message.getDescriptorForType())) {
       if (field.isRepeated()) {
         List<?> all = (List<?>) message.getField(field);
-        shown.setField(field, all.stream().map(each -> removeFrom((Message) each)).toList());
+        shown.setField(field, all.stream().filter(each -> !isHiddenRegion(each)).map(each -> removeFrom((Message) each)).toList());
+      } else if (isHiddenRegion(message.getField(field))) {
+        shown.clearField(field);
       } else if (message.hasField(field)) {
         shown.setField(field, removeFrom((Message) message.getField(field)));
       }
     }
     return shown.build();
+  }
+
+  private boolean isHiddenRegion(Object value) {
+    return value instanceof Region region
+        && !Stream.of(region.getStartKey(), region.getEndKey())
+            .filter(bound -> !bound.isEmpty())
+            .map(bound -> Memcomparable.lowerBound(RequestAccesses.bytes(bound)))
+            .allMatch(visible);
   }
 
   private LockInfo removeFromLock(LockInfo lock) {

@@ -77,7 +77,9 @@ final class RequestAccesses {
     addRaw();
     // These resolve the locks of other transactions. GrantGuard and ResolveLockRequests keep them
     // from changing a transaction's outcome.
-    fixed(Kind.NONE, ResolveLockRequest.class, PessimisticRollbackRequest.class);
+    fixed(Kind.NONE, ResolveLockRequest.class);
+    // Whether a key is in the request's region would reveal the region's boundaries.
+    add(PessimisticRollbackRequest.class, unlock -> keys(Kind.CHECK_STATUS, unlock.getKeysList()));
     add(
         CheckTxnStatusRequest.class,
         check -> {

@@ -1,5 +1,8 @@
 package io.arrowraft.server.grants;
 
+import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.keys.Memcomparable;
+import com.google.protobuf.ByteString;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,6 +59,25 @@ class GrantGuardTest {
 
     assertThat(HiddenKeys.mayApplyTo(response)).isTrue();
     assertThat(hidden.removeFrom(response)).isEqualTo(deadlock(own, other));
+  }
+
+  @Test
+  void regionErrorOmitsTheBoundariesThatTheUserMayNotRead() {
+    ByteString own = ByteString.copyFrom(Memcomparable.encode(Bytes.ofUtf8("own")));
+    Region shown = Region.newBuilder().setEndKey(own).build();
+    GetResponse.Builder expected = GetResponse.newBuilder();
+    expected.getRegionErrorBuilder().getEpochNotMatchBuilder().addCurrentRegions(shown);
+    expected.getRegionErrorBuilder().getKeyNotInRegionBuilder().setRegionId(2);
+    GetResponse.Builder response = expected.build().toBuilder();
+    response.getRegionErrorBuilder().getKeyNotInRegionBuilder().setEndKey(utf8("secret"));
+    response
+        .getRegionErrorBuilder()
+        .getEpochNotMatchBuilder()
+        .addCurrentRegions(Region.newBuilder().setStartKey(own).setEndKey(utf8("secret")));
+
+    assertThat(HiddenKeys.mayApplyTo(response.build())).isTrue();
+    assertThat(new HiddenKeys(Bytes.ofUtf8("own")::equals).removeFrom(response.build()))
+        .isEqualTo(expected.build());
   }
 
   private static PessimisticLockResponse deadlock(WaitForEntry... chain) {
@@ -131,6 +153,11 @@ class GrantGuardTest {
 
     @Override
     public CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, long maxTs) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<List<KeyRange>> hiddenRanges(String user) {
       return failed();
     }
 

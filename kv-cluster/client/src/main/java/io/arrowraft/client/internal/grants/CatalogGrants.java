@@ -302,6 +302,11 @@ public final class CatalogGrants implements GrantAuthority {
   }
 
   @Override
+  public CompletableFuture<List<KeyRange>> hiddenRanges(String user) {
+    return policies.current().thenApply(policy -> policy.hiddenFrom(user));
+  }
+
+  @Override
   public CompletableFuture<Predicate<Bytes>> visibleKeys(String user) {
     return withPolicy(
         (policy, isCurrent) -> {

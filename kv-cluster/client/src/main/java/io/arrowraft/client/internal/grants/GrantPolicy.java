@@ -1,5 +1,15 @@
 package io.arrowraft.client.internal.grants;
 
+import io.arrowraft.runtime.security.GrantAuthority;
+import java.util.stream.Stream;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.table.TableKeys;
 import io.arrowraft.client.internal.table.UserAccount;
 import io.arrowraft.client.internal.table.UserAccounts;
 import io.arrowraft.keys.Timestamp;
@@ -33,5 +43,33 @@ record GrantPolicy(
     }
     return Optional.of(new Privileges(user, account.grants()))
         .filter(privileges -> !privileges.has(Privileges.Scope.CLUSTER, Privileges.ADMIN));
+  }
+
+  /** Implements {@link GrantAuthority#hiddenRanges}. */
+  List<KeyRange> hiddenFrom(String name) {
+    UserAccount account = accounts.users().get(name);
+    Privileges user = new Privileges(name, account == null ? Set.of() : account.grants());
+    if (user.hasAny(Privileges.Scope.CLUSTER)) {
+      return List.of();
+    }
+    List<KeyRange> accessible = new ArrayList<>(List.of(CatalogKey.ALL));
+    Stream.concat(owners.names().keySet().stream(), owners.reservations().keySet().stream())
+        .filter(
+            id ->
+                owners.staged(id).map(staged -> staged.user().equals(name)).orElse(true)
+                    && user.hasAny(Privileges.Scope.of(owners.name(id).orElseThrow())))
+        .distinct()
+        .forEach(id -> accessible.add(KeyRange.prefix(TableKeys.tablePrefix(id))));
+    accessible.sort(Comparator.comparing(KeyRange::start));
+    List<KeyRange> hidden = new ArrayList<>();
+    Bytes from = Bytes.EMPTY;
+    for (KeyRange range : accessible) {
+      if (!from.equals(range.start())) {
+        hidden.add(new KeyRange(from, range.start()));
+      }
+      from = range.end();
+    }
+    hidden.add(new KeyRange(from, Bytes.EMPTY));
+    return hidden.stream().map(Memcomparable::encode).toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.client.internal.grants;
 
+import java.util.stream.Stream;
 import io.arrowraft.client.internal.table.UserAccount.Grant;
 import io.arrowraft.runtime.security.GrantAuthority.Denial;
 import io.arrowraft.table.TableName;
@@ -37,6 +38,11 @@ record Privileges(String user, Set<Grant> grants) {
     private static String sql(String name) {
       return name.isEmpty() ? "*" : "`" + name.replace("`", "``") + "`";
     }
+  }
+
+  boolean hasAny(Scope scope) {
+    return Stream.of(SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, DROP, ADMIN)
+        .anyMatch(privilege -> has(scope, privilege));
   }
 
   boolean has(Scope scope, String privilege) {
