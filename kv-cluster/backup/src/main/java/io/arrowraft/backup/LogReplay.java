@@ -124,6 +124,11 @@ final class LogReplay {
           "The log is incomplete at %s:%n  %s%nSelect another time, select other tables with --table, or restore what the log has with --allow-incomplete."
               .formatted(Timestamps.describe(at), String.join("\n  ", problems)));
     }
+    if (problems.isEmpty() && parts.contains(PartId.RAW)) {
+      listener.note(
+          "No raw keys are restored, because they are not logged. The cluster had none at the"
+              + " checkpoints before and after this time, but may have had some in between.");
+    }
     problems.forEach(problem -> listener.note("The log is incomplete: " + problem));
     return problems.isEmpty();
   }

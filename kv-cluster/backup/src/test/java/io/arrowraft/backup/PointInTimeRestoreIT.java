@@ -156,9 +156,17 @@ class PointInTimeRestoreIT extends BackupRestoreFixture {
     Timestamp before = log.advance();
     source.await(source.client().transactions().destroy(key("k"), key("k1010"), 100));
     Timestamp after = log.advance();
+    log.advance();
+    source.await(source.client().raw().put(key("brief"), key("v")));
+    Timestamp withBriefRaw = source.now();
+    source.await(source.client().raw().delete(key("brief")));
+    log.advance();
     source.await(source.client().raw().put(key("raw"), key("v")));
     Timestamp withRaw = log.advance();
 
+    RecordingBackupListener listener = new RecordingBackupListener();
+    Restore.check(storage, point(withBriefRaw), NEWEST, listener);
+    assertThat(listener.notes).anyMatch(note -> note.startsWith("No raw keys are restored"));
     assertThatThrownBy(() -> restore(point(before), NEWEST)).hasMessageContaining("range deletion");
     assertThatThrownBy(() -> restore(point(withRaw), NEWEST)).hasMessageContaining("raw keys");
     restore(new PointInTime(after, true, local, 1 << 20), NEWEST);
