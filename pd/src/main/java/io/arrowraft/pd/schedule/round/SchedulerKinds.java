@@ -6,7 +6,7 @@ import io.arrowraft.pd.schedule.balance.BalanceHot;
 import io.arrowraft.pd.schedule.balance.BalanceLeader;
 import io.arrowraft.pd.schedule.balance.BalanceRegion;
 import io.arrowraft.pd.schedule.balance.EvictLeader;
-import io.arrowraft.pd.schedule.balance.EvictSlowStore;
+import io.arrowraft.pd.schedule.balance.EvictImpairedStores;
 import io.arrowraft.pd.schedule.balance.GrantLeader;
 import io.arrowraft.pd.schedule.balance.RejectLeader;
 import io.arrowraft.pd.schedule.balance.ShuffleHot;
@@ -37,7 +37,7 @@ final class SchedulerKinds {
     kinds.put("balance-leader-scheduler", config -> new BalanceLeader());
     kinds.put("balance-region-scheduler", config -> new BalanceRegion());
     kinds.put(BalanceHot.NAME, config -> new BalanceHot());
-    kinds.put("evict-slow-store-scheduler", config -> new EvictSlowStore());
+    kinds.put("evict-slow-store-scheduler", config -> new EvictImpairedStores());
     kinds.put("label-scheduler", config -> new RejectLeader());
     kinds.put(EvictLeader.NAME, EvictLeader::new);
     kinds.put(GrantLeader.NAME, GrantLeader::new);
