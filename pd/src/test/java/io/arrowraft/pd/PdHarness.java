@@ -1,5 +1,10 @@
 package io.arrowraft.pd;
 
+import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.rpc.RpcException;
+import java.util.concurrent.CompletionException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.member.MemberCalls;
 import io.arrowraft.pd.member.MemberChanges;
@@ -136,5 +141,13 @@ final class PdHarness {
     RpcService.Binding<Q, R> binding =
         (RpcService.Binding<Q, R>) FakeServers.binding(services, method);
     return binding.stream().accept(responses, call);
+  }
+
+  static void assertRejected(CompletableFuture<?> call, RpcStatus status, String message) {
+    assertThatThrownBy(call::join)
+        .isInstanceOf(CompletionException.class)
+        .cause()
+        .isInstanceOfSatisfying(RpcException.class, e -> assertThat(e.status()).isEqualTo(status))
+        .hasMessageContaining(message);
   }
 }

@@ -77,6 +77,7 @@ class PdMembershipTest {
     PdCluster.Node node = cluster.followers().get(0);
     node.kill();
     MemoryEngine crashed = node.engine;
+    crashed.close();
     node.engine = crashed.reopen();
     MemoryLog oldLog = node.log.copy();
     cluster.await(node.restart());

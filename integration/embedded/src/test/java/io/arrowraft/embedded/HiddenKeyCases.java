@@ -1,0 +1,215 @@
+package io.arrowraft.embedded;
+
+import io.arrowraft.pd.client.RangeStatistics;
+import io.arrowraft.proto.kvrpcpb.SplitRegionResponse;
+import io.arrowraft.proto.kvrpcpb.SplitRegionRequest;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.arrowraft.client.Arrowraft;
+import io.arrowraft.client.Database;
+import io.arrowraft.client.Table;
+import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.data.Row;
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.bulk.ImportMarker;
+import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.client.internal.bulk.PairSource;
+import io.arrowraft.client.internal.keyvalue.ChangeRange;
+import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.client.internal.table.TableNames;
+import io.arrowraft.client.internal.table.TableRestore;
+import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.client.internal.table.UserAccount.Grant;
+import io.arrowraft.client.internal.table.change.ForgedJobs;
+import io.arrowraft.client.internal.table.schema.DelegatedCalls;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.client.internal.table.schema.SchemaRecords;
+import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.client.internal.txn.WritableTransaction;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.proto.coprocessor.Request;
+import io.arrowraft.proto.kvrpcpb.Context;
+import io.arrowraft.proto.kvrpcpb.KeyError;
+import io.arrowraft.proto.kvrpcpb.Mutation;
+import io.arrowraft.proto.kvrpcpb.MvccGetByKeyRequest;
+import io.arrowraft.proto.kvrpcpb.MvccGetByStartTsRequest;
+import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
+import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanRequest;
+import io.arrowraft.proto.tikvpb.TikvGrpc;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.grpc.tls.LocalCertificates;
+import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.runtime.security.Role;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.SchemaStep;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that responses omit the keys that a user may not read. */
+abstract class HiddenKeyCases extends GrantCases {
+  HiddenKeyCases(Fixture fixture) {
+ super(fixture);
+  }
+
+  @Test
+  void locksAreResolvedWithoutRevealingTheKeysOfOtherTables() {
+    Table<Row> table = create(adminDatabase, "alias.t");
+    grant("alias", "", ALL);
+    Bytes hidden = keyIn(create(adminDatabase, "hr.bonuses"), 7);
+    Bytes key = keyIn(table, 3);
+    RawTransaction writer = begin(admin, hidden);
+    writer.prewrite(hidden, request -> request.setMinCommitTs(writer.startTs() + 1));
+    writer.prewrite(key, request -> request);
+
+    RawTransaction reader = begin(client, key);
+    List<Message> responses = reader.inspect(key);
+    assertThat(responses).allMatch(response -> reveals(response, key));
+    assertThat(responses).noneMatch(response -> reveals(response, hidden));
+    assertThat(read(client, key)).isEmpty();
+    writer.commit(hidden, now().value());
+    assertThat(read(client, key)).isPresent();
+
+    // The user cannot recover this expired async commit itself, because it spans both tables.
+    Bytes primary = keyIn(table, 4);
+    Bytes secondary = hidden.next();
+    RawTransaction async = begin(admin, primary);
+    async.prewrite(secondary, request -> request.setUseAsyncCommit(true));
+    async.prewrite(
+        primary,
+        request -> request.setUseAsyncCommit(true).addSecondaries(wire(secondary)).setLockTtl(1));
+    assertThat(begin(client, primary).inspect(primary))
+        .noneMatch(response -> reveals(response, secondary));
+    assertThat(read(client, primary)).isPresent();
+
+    assertDenied(() -> new RawTransaction(client, writer.startTs(), hidden).status(), "SELECT");
+    assertDenied(
+        () -> client.await(client.split(KeySpace.TRANSACTIONAL, List.of(hidden))), "SELECT");
+    assertThatThrownBy(() -> client.await(client.placement().splitRegions(List.of(hidden))))
+        .hasMessageContaining("requires the role administrator");
+  }
+
+  @Test
+  void userWithoutSelectSeesNoKeysOfLocks() {
+    Table<Row> table = create(adminDatabase, "blind.t");
+    grant("blind", "", "INSERT DELETE");
+    Bytes key = keyIn(table, 3);
+    RawTransaction writer = begin(admin, keyIn(table, 4));
+    writer.prewrite(writer.primary(), request -> request);
+    writer.prewrite(key, request -> request);
+    writer.commit(writer.primary(), now().value());
+
+    KeyError locked = begin(client, key).prewrite(key, request -> request);
+    assertThat(locked.hasLocked()).isTrue();
+    assertThat(reveals(locked, writer.primary())).isFalse();
+    KeyRange rows = TableKeys.tableRange(table.schema().tableId());
+    assertThat(begin(client, key).scanLocks(rows).getLocksList()).isEmpty();
+    assertThat(begin(admin, key).scanLocks(rows).getLocksList()).isEmpty();
+    assertThat(read(admin, key)).isPresent();
+  }
+
+  @Test
+  void regionsRevealNoKeysOfATableWithoutAGrant() {
+    Table<Row> own = create(adminDatabase, "bounds.own");
+    Table<Row> other = create(adminDatabase, "bounds.other");
+    grant("bounds", "own", ALL);
+    admin.await(
+        admin.split(
+            KeySpace.TRANSACTIONAL, List.of(keyIn(own, 2), keyIn(other, 2), keyIn(other, 9))));
+    Bytes boundary = KeySpace.TRANSACTIONAL.regionKey(keyIn(other, 2));
+    Bytes before = KeySpace.TRANSACTIONAL.regionKey(keyIn(other, 1));
+    while (admin.await(admin.placement().region(before)).map(region -> region.meta().getEndKey())
+        .filter(wire(boundary)::equals).isEmpty()) {
+      now();
+    }
+
+    for (Bytes key : List.of(KeySpace.TRANSACTIONAL.regionKey(keyIn(own, 2)), before, boundary)) {
+      assertThat(reveals(client.await(client.placement().region(key)).orElseThrow().meta(), boundary))
+          .isFalse();
+    }
+    Bytes after = KeySpace.TRANSACTIONAL.regionKey(keyIn(other, 3));
+    assertThat(client.await(client.placement().rangeStatistics(before, after)))
+        .extracting(RangeStatistics::regions)
+        .isEqualTo(client.await(client.placement().rangeStatistics(boundary, after)).regions());
+    SplitRegionResponse split =
+        call(
+            client,
+            RpcMethods.of(TikvGrpc.getSplitRegionMethod()),
+            context ->
+                SplitRegionRequest.newBuilder()
+                    .setContext(context)
+                    .addSplitKeys(wire(keyIn(own, 5)))
+                    .build(),
+            keyIn(own, 5));
+    assertThat(reveals(split, boundary)).isFalse();
+    assertThat(database.table("bounds.own").scan().descending().list()).hasSize(2);
+    assertDenied(() -> read(client, keyIn(other, 2)), "lacks the SELECT privilege");
+
+    // The client has cached a placeholder and a shrunk region.
+    grant("bounds", "", "SELECT");
+    assertThat(database.table("bounds.other").scan().list()).containsExactly(row(1), row(2));
+  }
+
+  @Test
+  void catalogRevealsNoRowsWithoutSelect() {
+    Table<Row> table = create(adminDatabase, "hr.pins");
+    table.insertAll(List.of(row(31337).with("v", 4711L), row(31338).with("v", 4711L)));
+    grant("own", "", ALL);
+    assertThatThrownBy(() -> adminDatabase.catalog().addUniqueIndex("hr.pins", "by_v", "v"))
+        .hasMessageContainingAll("31337", "4711");
+
+    assertThat(
+            client
+                .await(
+                    client
+                        .snapshotAt(now())
+                        .scan(MetaKeys.endedJobs(), MetaKeys.endOf(MetaKeys.endedJobs()), 999))
+                .pairs())
+        .isNotEmpty()
+        .extracting(pair -> pair.value().toUtf8())
+        .noneMatch(record -> record.contains("31337") || record.contains("4711"));
+    assertDenied(() -> read(client, MetaKeys.statistics(secret.tableId())), "SELECT");
+    Bytes parts = MetaKeys.fillParts();
+    assertDenied(
+        () -> client.await(client.snapshotAt(now()).scan(parts, MetaKeys.endOf(parts), 9)),
+        "ADMIN");
+  }
+
+  private static boolean reveals(Message response, Bytes key) {
+    return response
+        .toByteString()
+        .toString(StandardCharsets.ISO_8859_1)
+        .contains(wire(key).toString(StandardCharsets.ISO_8859_1));
+  }
+}

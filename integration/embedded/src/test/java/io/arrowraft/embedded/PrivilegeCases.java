@@ -1,0 +1,261 @@
+package io.arrowraft.embedded;
+
+import io.arrowraft.pd.client.RangeStatistics;
+import io.arrowraft.proto.kvrpcpb.SplitRegionResponse;
+import io.arrowraft.proto.kvrpcpb.SplitRegionRequest;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.arrowraft.client.Arrowraft;
+import io.arrowraft.client.Database;
+import io.arrowraft.client.Table;
+import io.arrowraft.client.data.KeyValue;
+import io.arrowraft.client.data.Row;
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.client.internal.bulk.ImportMarker;
+import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.client.internal.bulk.PairSource;
+import io.arrowraft.client.internal.keyvalue.ChangeRange;
+import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.client.internal.table.TableNames;
+import io.arrowraft.client.internal.table.TableRestore;
+import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.client.internal.table.UserAccount.Grant;
+import io.arrowraft.client.internal.table.change.ForgedJobs;
+import io.arrowraft.client.internal.table.schema.DelegatedCalls;
+import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.client.internal.table.schema.SchemaRecords;
+import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.client.internal.txn.WritableTransaction;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.proto.coprocessor.Request;
+import io.arrowraft.proto.kvrpcpb.Context;
+import io.arrowraft.proto.kvrpcpb.KeyError;
+import io.arrowraft.proto.kvrpcpb.Mutation;
+import io.arrowraft.proto.kvrpcpb.MvccGetByKeyRequest;
+import io.arrowraft.proto.kvrpcpb.MvccGetByStartTsRequest;
+import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
+import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
+import io.arrowraft.proto.kvrpcpb.ScanRequest;
+import io.arrowraft.proto.tikvpb.TikvGrpc;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.grpc.tls.LocalCertificates;
+import io.arrowraft.runtime.rpc.RpcMethod;
+import io.arrowraft.runtime.security.Role;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.SchemaStep;
+import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which privilege each operation requires. */
+abstract class PrivilegeCases extends GrantCases {
+  PrivilegeCases(Fixture fixture) {
+ super(fixture);
+  }
+
+  @Test
+  void eachRowOperationRequiresItsPrivilege() {
+    create(adminDatabase, "rows.t");
+    admin.await(
+        admin.split(
+            KeySpace.TRANSACTIONAL,
+            List.of(admin.await(admin.tables().open("rows.t")).rowKey(2L))));
+    grant("rows", "t", "SELECT");
+    Table<Row> table = database.table("rows.t");
+    assertThat(table.get(1L)).isPresent();
+    assertThat(table.scan().list()).hasSize(2);
+    assertThat(table.scan().descending().list()).hasSize(2);
+    // A stream reads these in every trigger.
+    assertThat(client.await(ImportMarker.runningAt(client.snapshotAt(now())))).isEmpty();
+    assertDenied(() -> table.insert(row(3)), "GRANT INSERT ON `rows`.`t` TO 'client'");
+
+    grant("rows", "t", "SELECT INSERT");
+    table.insert(row(3));
+    assertDenied(() -> table.upsert(row(3).with("v", 0L)), "lacks the UPDATE privilege");
+    assertDenied(() -> table.delete(3L), "lacks the DELETE privilege");
+
+    grant("rows", "t", "SELECT INSERT UPDATE DELETE");
+    table.upsert(row(3).with("v", 0L));
+    table.delete(1L);
+    assertThat(table.scan().list()).containsExactly(row(2), row(3).with("v", 0L));
+  }
+
+  @Test
+  void noRequestReachesATableWithoutAGrant() {
+    grant("own", "", ALL);
+    Table<Row> table = database.table("hr.salaries");
+    Timestamp now = now();
+    ByteString start = wire(secretRows.start());
+    ByteString end = wire(secretRows.end());
+    List<ThrowingCallable> requests =
+        List.of(
+            () -> table.get(1L),
+            () -> table.getAll(List.of(1L, 2L)),
+            () -> table.scan().list(),
+            () -> table.scan().descending().list(),
+            () -> table.insert(row(3)),
+            () -> table.loader().asImport().load(List.of(row(3))),
+            () -> write(transaction -> transaction.delete(secretRows.start())),
+            () ->
+                client.await(
+                    client.await(client.beginPessimistic()).getForUpdate(secretRows.start())),
+            () ->
+                client.await(
+                    client
+                        .transactions()
+                        .changes(ChangeRange.state(secretRows.start(), secretRows.end(), now))),
+            () ->
+                call(
+                    client,
+                    RpcMethods.of(TikvGrpc.getCoprocessorMethod()),
+                    context ->
+                        Request.newBuilder()
+                            .setContext(context)
+                            .setStartTs(now.value())
+                            .addRanges(
+                                io.arrowraft.proto.coprocessor.KeyRange.newBuilder()
+                                    .setStart(start)
+                                    .setEnd(end))
+                            .build()),
+            () ->
+                call(
+                    client,
+                    RpcMethods.of(TikvGrpc.getMvccGetByKeyMethod()),
+                    context ->
+                        MvccGetByKeyRequest.newBuilder().setContext(context).setKey(start).build()),
+            () ->
+                call(
+                    client,
+                    RpcMethods.of(TikvGrpc.getKvScanLockMethod()),
+                    context ->
+                        ScanLockRequest.newBuilder()
+                            .setContext(context)
+                            .setStartKey(start)
+                            .setEndKey(end)
+                            .build()),
+            () -> database.catalog().dropTable("hr.salaries"),
+            () -> database.catalog().truncateTable("hr.salaries"),
+            () -> database.catalog().addIndex("hr.salaries", "by_v", "v"),
+            () -> database.catalog().renameTable("hr.salaries", "hr.other"));
+    requests.forEach(request -> assertDenied(request, " privilege on "));
+    assertThat(adminDatabase.table("hr.salaries").scan().list()).containsExactly(row(1), row(2));
+  }
+
+  @Test
+  void requestsBeyondOneTableRequireGrantsOnTheCluster() {
+    grant("hr", "", ALL);
+    Timestamp now = now();
+    assertDenied(() -> database.raw().get(KEY), "SELECT privilege on *.*");
+    assertDenied(() -> database.raw().put(KEY, KEY), "INSERT privilege on *.*");
+    assertDenied(() -> database.raw().deleteRange(KEY, KEY.next()), "DELETE privilege on *.*");
+    assertDenied(() -> database.run(transaction -> transaction.put(KEY, KEY)), "on *.*");
+    assertDenied(
+        () ->
+            call(
+                client,
+                RpcMethods.of(TikvGrpc.getKvScanMethod()),
+                context ->
+                    ScanRequest.newBuilder()
+                        .setContext(context)
+                        .setStartKey(wire(secretRows.start()))
+                        .setVersion(now.value())
+                        .setLimit(10)
+                        .build()),
+        "SELECT privilege on *.*");
+    assertDenied(
+        () ->
+            call(
+                client,
+                RpcMethods.of(TikvGrpc.getMvccGetByStartTsMethod()),
+                context -> MvccGetByStartTsRequest.newBuilder().setContext(context).build()),
+        "ADMIN");
+    assertDenied(
+        () -> client.await(client.transactions().destroy(secretRows.start(), secretRows.end(), 9)),
+        "ADMIN");
+  }
+
+  @Test
+  void grantDoesNotCoverATableThatWasDroppedBeforeIt() {
+    Bytes known = keyIn(create(adminDatabase, "again.known"), 1);
+    Bytes unknown = keyIn(create(adminDatabase, "again.unknown"), 1);
+    grant("again", "known", "SELECT");
+    adminDatabase.catalog().dropTable("again.known");
+    adminDatabase.catalog().dropTable("again.unknown");
+    grant("again", "", "SELECT");
+
+    assertThat(read(client, known)).isPresent();
+    assertDenied(() -> read(client, unknown), "before the user had access");
+  }
+
+  @Test
+  void revokingAndDroppingTheUserEndItsAccess() {
+    grant("hr", "", "SELECT");
+    Table<Row> table = database.table("hr.salaries");
+    assertThat(table.get(1L)).isPresent();
+    grant("hr", "", "INSERT");
+    assertDenied(() -> table.get(1L), "lacks the SELECT privilege");
+
+    admin.await(admin.tables().users().change(users -> users.remove("client")));
+    awaitStaleness();
+    assertDenied(() -> table.insert(row(3)), "'client' has no SQL user");
+  }
+
+  @Test
+  @Tag("nightly")
+  void schemaChangesWorkWithGrantsOnTheNamespace() {
+    grant("ddl", "", ALL);
+    create(database, "ddl.t");
+    database.catalog().addIndex("ddl.t", "by_v", "v");
+    assertThat(database.table("ddl.t").index("by_v").scan().list()).hasSize(2);
+    database.catalog().renameTable("ddl.t", "ddl.u");
+    assertDenied(() -> database.catalog().renameTable("ddl.u", "hr.u"), "CREATE privilege");
+    Timestamp before = now();
+    database.catalog().truncateTable("ddl.u");
+    assertThat(database.table("ddl.u").scan().list()).isEmpty();
+    try (TableRestore restore =
+        client.await(
+            client
+                .tables()
+                .restore(
+                    TableNames.parse("ddl.u"), before, Optional.empty(), NameMatching.EXACT))) {
+      assertThat(client.await(restore.run())).isEqualTo(2);
+    }
+    database.catalog().dropIndex("ddl.u", "by_v");
+    assertThat(database.table("ddl.u").scan().list()).containsExactly(row(1), row(2));
+    database.catalog().truncateTable("ddl.u");
+    database.table("ddl.u").loader().asImport().load(List.of(row(3)));
+    assertThat(database.table("ddl.u").scan().list()).containsExactly(row(3));
+    database.catalog().dropTable("ddl.u");
+    database.catalog().dropNamespace("ddl");
+  }
+}
