@@ -1,10 +1,8 @@
 package io.arrowraft.pd;
 
-import io.arrowraft.runtime.rpc.RpcStatus;
-import io.arrowraft.runtime.rpc.RpcException;
-import java.util.concurrent.CompletionException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.member.MemberCalls;
 import io.arrowraft.pd.member.MemberChanges;
@@ -30,12 +28,15 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pdpb.BootstrapRequest;
 import io.arrowraft.proto.pdpb.RequestHeader;
 import io.arrowraft.rpc.limits.RequestLimits;
+import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.rpc.RpcStatus;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Runs the service of a single leader on a manual event loop and calls it without a network. */
 final class PdHarness {
@@ -70,7 +71,9 @@ final class PdHarness {
           new UnreachableRpcClient(),
           loop);
   private final List<RpcService> services =
-      RequestLimits.guard(PdService.of(directory, leader, new UnreachableRpcClient(), loop, loop), RequestLimits.InBand.NEVER);
+      RequestLimits.guard(
+          PdService.of(directory, leader, new UnreachableRpcClient(), loop, loop),
+          RequestLimits.InBand.NEVER);
 
   PdHarness lead() {
     leadership.elected();

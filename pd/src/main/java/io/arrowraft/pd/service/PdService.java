@@ -1,6 +1,5 @@
 package io.arrowraft.pd.service;
 
-import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.proto.keyspacepb.KeyspaceGrpc;
 import io.arrowraft.proto.pd.GarbageCollectionGrpc;
 import io.arrowraft.proto.pd.JobsGrpc;
@@ -11,6 +10,7 @@ import io.arrowraft.proto.pd.StatisticsGrpc;
 import io.arrowraft.proto.pdpb.PDGrpc;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcService;
 import java.util.List;
 import java.util.Set;
@@ -67,7 +67,8 @@ public final class PdService {
     return service.build();
   }
 
-  private static RpcService statistics(LeaderState leader, RegionVisibility visibility, EventLoop loop) {
+  private static RpcService statistics(
+      LeaderState leader, RegionVisibility visibility, EventLoop loop) {
     RpcService.Builder service = RpcService.named(StatisticsGrpc.SERVICE_NAME);
     PdRpcBindings bindings = new PdRpcBindings(service, leader, loop);
     new StatisticsHandlers(leader.regions()).bind(bindings, visibility);
@@ -90,7 +91,11 @@ public final class PdService {
   }
 
   private static RpcService placement(
-      Members members, LeaderState leader, RegionVisibility visibility, EventLoop loop, TimeSource time) {
+      Members members,
+      LeaderState leader,
+      RegionVisibility visibility,
+      EventLoop loop,
+      TimeSource time) {
     RpcService.Builder service = RpcService.named(PDGrpc.SERVICE_NAME);
     PdRpcBindings bindings = new PdRpcBindings(service, leader, loop);
     new MemberHandlers(members).bind(bindings);

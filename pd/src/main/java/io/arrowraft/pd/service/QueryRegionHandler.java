@@ -1,10 +1,7 @@
 package io.arrowraft.pd.service;
 
-import io.arrowraft.runtime.Async;
-import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.region.RegionInfo;
-import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.pdpb.ErrorType;
 import io.arrowraft.proto.pdpb.PDGrpc;
 import io.arrowraft.proto.pdpb.QueryRegionRequest;
@@ -12,6 +9,7 @@ import io.arrowraft.proto.pdpb.QueryRegionResponse;
 import io.arrowraft.proto.pdpb.RegionResponse;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.limits.PacedStream;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -19,6 +17,7 @@ import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -48,7 +47,8 @@ final class QueryRegionHandler {
         PacedStream.of((responses, call) -> new Requests(responses, call, bindings.loop())));
   }
 
-  private QueryRegionResponse respond(QueryRegionRequest request, VisibleRegions regions, RpcCall call) {
+  private QueryRegionResponse respond(
+      QueryRegionRequest request, VisibleRegions regions, RpcCall call) {
     Headers.require(leader, request.getHeader());
     long clusterId = leader.state().clusterId();
     int queries = request.getIdsCount() + request.getKeysCount() + request.getPrevKeysCount();
@@ -129,17 +129,18 @@ final class QueryRegionHandler {
     public void onMessage(QueryRegionRequest request) {
       loop.execute(
           () -> {
-            sent = sent.thenCompose(earlier -> visibility.of(call))
-                .thenAccept(
-                    regions -> {
-                      responses.send(respond(request, regions, call));
-                      responses.request(1);
-                    })
-                .exceptionally(
-                    rejected -> {
-                      responses.fail(Headers.toRpcException(Async.cause(rejected)));
-                      return null;
-                    });
+            sent =
+                sent.thenCompose(earlier -> visibility.of(call))
+                    .thenAccept(
+                        regions -> {
+                          responses.send(respond(request, regions, call));
+                          responses.request(1);
+                        })
+                    .exceptionally(
+                        rejected -> {
+                          responses.fail(Headers.toRpcException(Async.cause(rejected)));
+                          return null;
+                        });
           });
     }
 

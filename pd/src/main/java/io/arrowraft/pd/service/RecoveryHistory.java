@@ -1,6 +1,5 @@
 package io.arrowraft.pd.service;
 
-import io.arrowraft.runtime.rpc.RpcCall;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
@@ -8,6 +7,7 @@ import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.proto.pd.LastRecoveryResponse;
 import io.arrowraft.proto.pd.StateCopy;
 import io.arrowraft.proto.pd.StatisticsGrpc;
+import io.arrowraft.runtime.rpc.RpcCall;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,11 +53,13 @@ public final class RecoveryHistory {
         StatisticsGrpc.getLastRecoveryMethod(),
         LastRecoveryRequest::getHeader,
         (request, ok, call) ->
-            last(request, visibility, call).thenApply(last ->
-                LastRecoveryResponse.newBuilder()
-                    .setHeader(ok)
-                    .setTimestamp(last)
-                    .build()));
+            last(request, visibility, call)
+                .thenApply(
+                    last ->
+                        LastRecoveryResponse.newBuilder()
+                            .setHeader(ok)
+                            .setTimestamp(last)
+                            .build()));
   }
 
   private CompletableFuture<Long> last(

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.pd.region.RegionInfo;
-import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.metapb.Region;
 import java.util.Optional;
 

@@ -46,7 +46,8 @@ final class RegionVisibility {
         call.caller().may(Role.ADMINISTRATOR)
             ? List.of()
             : leader.state().stores().stream()
-                .filter(store -> store.getEnforcesGrants() && store.getState() != StoreState.Tombstone)
+                .filter(
+                    store -> store.getEnforcesGrants() && store.getState() != StoreState.Tombstone)
                 .toList();
     if (enforcing.isEmpty()) {
       return CompletableFuture.completedFuture(new VisibleRegions(leader.regions(), List.of()));

@@ -1,6 +1,5 @@
 package io.arrowraft.pd.service;
 
-import io.arrowraft.proto.pdpb.KeyRange;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
@@ -10,6 +9,7 @@ import io.arrowraft.proto.pd.ListRewritesResponse;
 import io.arrowraft.proto.pd.RecordRewriteRequest;
 import io.arrowraft.proto.pd.RecordRewriteResponse;
 import io.arrowraft.proto.pd.StatisticsGrpc;
+import io.arrowraft.proto.pdpb.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

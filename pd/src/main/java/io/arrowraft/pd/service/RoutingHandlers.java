@@ -2,7 +2,6 @@ package io.arrowraft.pd.service;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.region.RegionInfo;
-import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.pdpb.BatchScanRegionsRequest;
 import io.arrowraft.proto.pdpb.BatchScanRegionsResponse;
@@ -21,7 +20,6 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -46,45 +44,69 @@ final class RoutingHandlers {
         GetRegionRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            visibility.of(call).thenApply(regions -> 
-                toResponse(ok, regions.find(request.getRegionKey()), view(request, call))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        toResponse(ok, regions.find(request.getRegionKey()), view(request, call))));
     bindings.bootstrapped(
         PDGrpc.getGetPrevRegionMethod(),
         GetRegionRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            visibility.of(call).thenApply(regions -> toResponse(ok, view(request, call).previous(regions, request.getRegionKey()), view(request, call))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        toResponse(
+                            ok,
+                            view(request, call).previous(regions, request.getRegionKey()),
+                            view(request, call))));
     bindings.bootstrapped(
         PDGrpc.getGetRegionByIDMethod(),
         GetRegionByIDRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            visibility.of(call).thenApply(regions -> 
-                toResponse(
-                    ok,
-                    regions.find(request.getRegionId()),
-                    clients.view(request.getHeader(), call, List.of()))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        toResponse(
+                            ok,
+                            regions.find(request.getRegionId()),
+                            clients.view(request.getHeader(), call, List.of()))));
     bindings.bootstrapped(
         PDGrpc.getScanRegionsMethod(),
         ScanRegionsRequest::getHeader,
         header -> ScanRegionsResponse.newBuilder().setHeader(header).build(),
         (request, ok, call) ->
-            visibility.of(call).thenApply(regions -> 
-                scan(regions, request,
-                    ok,
-                    clients.view(
-                        request.getHeader(),
-                        call,
-                        List.of(request.getStartKey(), request.getEndKey())))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        scan(
+                            regions,
+                            request,
+                            ok,
+                            clients.view(
+                                request.getHeader(),
+                                call,
+                                List.of(request.getStartKey(), request.getEndKey())))));
     bindings.bootstrapped(
         PDGrpc.getBatchScanRegionsMethod(),
         BatchScanRegionsRequest::getHeader,
         header -> BatchScanRegionsResponse.newBuilder().setHeader(header).build(),
         (request, ok, call) ->
-            visibility.of(call).thenApply(regions -> 
-                batchScan(regions, request,
-                    ok,
-                    clients.view(request.getHeader(), call, keys(request.getRangesList())))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        batchScan(
+                            regions,
+                            request,
+                            ok,
+                            clients.view(
+                                request.getHeader(), call, keys(request.getRangesList())))));
   }
 
   private RegionBoundaryFormat view(GetRegionRequest request, RpcCall call) {
@@ -127,8 +149,11 @@ final class RoutingHandlers {
     return message.build();
   }
 
-  private static ScanRegionsResponse scan(VisibleRegions regions, 
-      ScanRegionsRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
+  private static ScanRegionsResponse scan(
+      VisibleRegions regions,
+      ScanRegionsRequest request,
+      ResponseHeader ok,
+      RegionBoundaryFormat view) {
     ScanRegionsResponse.Builder response = ScanRegionsResponse.newBuilder().setHeader(ok);
     int limit = limit(request.getLimit());
     for (RegionInfo region :
@@ -143,8 +168,11 @@ final class RoutingHandlers {
     return response.build();
   }
 
-  private static BatchScanRegionsResponse batchScan(VisibleRegions regions, 
-      BatchScanRegionsRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
+  private static BatchScanRegionsResponse batchScan(
+      VisibleRegions regions,
+      BatchScanRegionsRequest request,
+      ResponseHeader ok,
+      RegionBoundaryFormat view) {
     requireSortedAndDisjoint(request.getRangesList());
     BatchScanRegionsResponse.Builder response = BatchScanRegionsResponse.newBuilder();
     int limit = limit(request.getLimit());

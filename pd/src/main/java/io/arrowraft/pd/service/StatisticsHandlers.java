@@ -1,6 +1,5 @@
 package io.arrowraft.pd.service;
 
-import io.arrowraft.proto.pdpb.KeyRange;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.metapb.Peer;
@@ -8,9 +7,9 @@ import io.arrowraft.proto.pd.RangeStatisticsRequest;
 import io.arrowraft.proto.pd.RangeStatisticsResponse;
 import io.arrowraft.proto.pd.StatisticsGrpc;
 import io.arrowraft.proto.pd.StoreLoad;
+import io.arrowraft.proto.pdpb.KeyRange;
 import io.arrowraft.proto.pdpb.ResponseHeader;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Handles the statistics RPC, which returns the size of a key range and its distribution across
@@ -28,7 +27,12 @@ final class StatisticsHandlers {
         StatisticsGrpc.getRangeStatisticsMethod(),
         RangeStatisticsRequest::getHeader,
         header -> RangeStatisticsResponse.newBuilder().setHeader(header).build(),
-        (request, ok, call) -> visibility.of(call).thenApply(visible -> sum(visible.widened(request.getStartKey(), request.getEndKey()), ok)));
+        (request, ok, call) ->
+            visibility
+                .of(call)
+                .thenApply(
+                    visible ->
+                        sum(visible.widened(request.getStartKey(), request.getEndKey()), ok)));
   }
 
   private RangeStatisticsResponse sum(KeyRange range, ResponseHeader ok) {

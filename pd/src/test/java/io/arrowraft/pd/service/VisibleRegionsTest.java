@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class VisibleRegionsTest {
-  private static final List<KeyRange> HIDDEN = List.of(range("", "b"), range("d", "g"), range("i", ""));
+  private static final List<KeyRange> HIDDEN =
+      List.of(range("", "b"), range("d", "g"), range("i", ""));
   private static final List<ByteString> KEYS =
       Stream.of("abcdefghij".split("")).map(ByteString::copyFromUtf8).toList();
   private static final List<ByteString> SECRETS =

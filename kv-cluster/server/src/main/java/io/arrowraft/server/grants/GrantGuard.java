@@ -1,7 +1,5 @@
 package io.arrowraft.server.grants;
 
-import io.arrowraft.proto.grants.HiddenRangesResponse;
-import io.arrowraft.proto.grants.HiddenRangesRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -9,6 +7,8 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.grants.DelegatedRequest;
 import io.arrowraft.proto.grants.DelegatedResponse;
 import io.arrowraft.proto.grants.GrantsGrpc;
+import io.arrowraft.proto.grants.HiddenRangesRequest;
+import io.arrowraft.proto.grants.HiddenRangesResponse;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusRequest;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
 import io.arrowraft.proto.kvrpcpb.LockInfo;

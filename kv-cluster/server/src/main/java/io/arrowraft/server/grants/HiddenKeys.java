@@ -1,23 +1,22 @@
 package io.arrowraft.server.grants;
 
-import io.arrowraft.proto.grants.HiddenRangesResponse;
-import java.util.stream.Stream;
-import io.arrowraft.keys.Memcomparable;
-import io.arrowraft.keys.KeyRange;
-import io.arrowraft.proto.errorpb.KeyNotInRegion;
-import io.arrowraft.proto.metapb.Region;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.proto.errorpb.KeyNotInRegion;
+import io.arrowraft.proto.grants.HiddenRangesResponse;
 import io.arrowraft.proto.kvrpcpb.Action;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusRequest;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
 import io.arrowraft.proto.kvrpcpb.Deadlock;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.MvccLock;
+import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.runtime.security.GrantAuthority.LockStatus;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Removes the keys of other transactions and the boundaries of regions from a response, unless the
@@ -39,7 +39,12 @@ record HiddenKeys(Predicate<Bytes> visible) {
   private static final ByteString ALIAS_SUFFIX = ByteString.copyFromUtf8("\0\1primary");
   private static final long ALIVE_MILLIS = 1_000;
   private static final Set<Descriptor> WITH_KEYS =
-      Set.of(LockInfo.getDescriptor(), MvccLock.getDescriptor(), Deadlock.getDescriptor(), Region.getDescriptor(), KeyNotInRegion.getDescriptor());
+      Set.of(
+          LockInfo.getDescriptor(),
+          MvccLock.getDescriptor(),
+          Deadlock.getDescriptor(),
+          Region.getDescriptor(),
+          KeyNotInRegion.getDescriptor());
 
   /** For each message type, the fields that can lead to one of {@link #WITH_KEYS}. */
   private static final ConcurrentMap<Descriptor, List<FieldDescriptor>> PATHS =
@@ -134,7 +139,12 @@ record HiddenKeys(Predicate<Bytes> visible) {
     for (FieldDescriptor field : paths(message.getDescriptorForType())) {
       if (field.isRepeated()) {
         List<?> all = (List<?>) message.getField(field);
-        shown.setField(field, all.stream().filter(each -> !isHiddenRegion(each)).map(each -> removeFrom((Message) each)).toList());
+        shown.setField(
+            field,
+            all.stream()
+                .filter(each -> !isHiddenRegion(each))
+                .map(each -> removeFrom((Message) each))
+                .toList());
       } else if (isHiddenRegion(message.getField(field))) {
         shown.clearField(field);
       } else if (message.hasField(field)) {

@@ -1,19 +1,19 @@
 package io.arrowraft.server.grants;
 
-import io.arrowraft.proto.metapb.Region;
-import io.arrowraft.keys.Memcomparable;
-import com.google.protobuf.ByteString;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.deadlock.WaitForEntry;
 import io.arrowraft.proto.kvrpcpb.Deadlock;
 import io.arrowraft.proto.kvrpcpb.GetRequest;
 import io.arrowraft.proto.kvrpcpb.GetResponse;
 import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockResponse;
+import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;

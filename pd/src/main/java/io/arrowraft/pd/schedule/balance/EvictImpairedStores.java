@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves leaders off a store that reports a slow or nearly full disk, until it recovers. A slow
  * store is evicted only if it is the only one, because moving leaders makes a general slowdown
- * worse. Full stores are evicted as long as another store can accept their writes. The
- * scheduler's name is the one that TiKV's tools use.
+ * worse. Full stores are evicted as long as another store can accept their writes. The scheduler's
+ * name is the one that TiKV's tools use.
  */
 public final class EvictImpairedStores implements Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(EvictImpairedStores.class);

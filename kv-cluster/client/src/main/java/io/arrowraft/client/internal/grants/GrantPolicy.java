@@ -1,20 +1,20 @@
 package io.arrowraft.client.internal.grants;
 
-import io.arrowraft.runtime.security.GrantAuthority;
-import java.util.stream.Stream;
-import java.util.Comparator;
-import java.util.Set;
-import java.util.ArrayList;
-import java.util.List;
-import io.arrowraft.keys.Memcomparable;
-import io.arrowraft.keys.Bytes;
-import io.arrowraft.keys.KeyRange;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.client.internal.table.UserAccount;
 import io.arrowraft.client.internal.table.UserAccounts;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.runtime.security.GrantAuthority;
 import io.arrowraft.runtime.security.GrantAuthority.Denial;
+import io.arrowraft.table.TableKeys;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The users and the owners of table ids at one timestamp. Immutable.

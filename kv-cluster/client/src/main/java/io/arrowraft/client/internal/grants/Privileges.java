@@ -1,10 +1,10 @@
 package io.arrowraft.client.internal.grants;
 
-import java.util.stream.Stream;
 import io.arrowraft.client.internal.table.UserAccount.Grant;
 import io.arrowraft.runtime.security.GrantAuthority.Denial;
 import io.arrowraft.table.TableName;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The grants of one user. The {@code require} methods throw {@link Denial}. */
 record Privileges(String user, Set<Grant> grants) {
