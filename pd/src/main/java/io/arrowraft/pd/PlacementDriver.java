@@ -4,6 +4,7 @@ import io.arrowraft.pd.etcd.rpc.EtcdService;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.http.ClusterStatusReader;
 import io.arrowraft.pd.http.PdHttp;
+import io.arrowraft.pd.member.AcknowledgedEntries;
 import io.arrowraft.pd.member.ClusterVersionUpdater;
 import io.arrowraft.pd.member.GroupBootstrap;
 import io.arrowraft.pd.member.MemberCalls;
@@ -81,6 +82,7 @@ public final class PlacementDriver {
   private final MembershipMaintainer keeper;
   private final EtcdService etcd;
   private final GroupBootstrap founding;
+  private final AcknowledgedEntries acknowledged;
   private final ClusterIdentity cluster = new ClusterIdentity();
   private final PdState state = new PdState();
   private final CompletableFuture<Long> started = new CompletableFuture<>();
@@ -138,6 +140,7 @@ public final class PlacementDriver {
         new MemberDirectory(config.name(), this::address, config.security().scheme(), log, leader);
     this.changes = new MemberChanges(directory, log, leader);
     this.founding = new GroupBootstrap(config.group(), loop, this.client, log);
+    this.acknowledged = new AcknowledgedEntries(leader, log, this.client);
     this.keeper =
         new MembershipMaintainer(
             new MembershipMaintainer.Components(
@@ -145,7 +148,8 @@ public final class PlacementDriver {
                 log,
                 changes,
                 new ClusterVersionUpdater(directory, leader, this.client, loop),
-                allocations),
+                allocations,
+                acknowledged),
             loop,
             environment.time(),
             this.client,
@@ -168,10 +172,15 @@ public final class PlacementDriver {
    */
   public CompletableFuture<Long> start() {
     List<RpcService> services =
-        new ArrayList<>(PdService.of(directory, leader, loop, environment.time()));
+        new ArrayList<>(PdService.of(directory, leader, client, loop, environment.time()));
     services.add(
         MemberService.of(
-            directory, changes, founding, loop, () -> http == null ? null : http.direct()));
+            directory,
+            changes,
+            founding,
+            acknowledged,
+            loop,
+            () -> http == null ? null : http.direct()));
     services.add(
         RecoveryRecordHandlers.of(leader, allocations, loop, environment.time(), log::retire));
     services.add(RaftRpcService.of(log::memberId, log.receiver()));
@@ -348,6 +357,12 @@ public final class PlacementDriver {
     @Override
     public CompletableFuture<BootstrapResult> bootstrap(long token) {
       return founding.begin(token);
+    }
+
+    @Override
+    public CompletableFuture<Void> requireLatest(long memberId, long lastIndex) {
+      clusterChanged(); // The other members require the cluster id.
+      return acknowledged.requireStored(memberId, lastIndex);
     }
 
     @Override

@@ -8,12 +8,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.pd.client.PdClient;
+import io.arrowraft.pd.testing.MemoryLog;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.storage.memory.MemoryEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests joining, removed and lagging members and leader transfer, using a manual clock. */
 class PdMembershipTest {
@@ -62,6 +67,37 @@ class PdMembershipTest {
       }
     }
     return false;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void memberWithAnOlderCopyOfItsDirectoryDoesNotStart(boolean leaderIsDown) {
+    cluster.start();
+    bootstrap(cluster.client());
+    PdCluster.Node node = cluster.followers().get(0);
+    node.kill();
+    MemoryEngine crashed = node.engine;
+    crashed.close();
+    node.engine = crashed.reopen();
+    MemoryLog oldLog = node.log.copy();
+    cluster.await(node.restart());
+    cluster.await(cluster.client().putStore(PdHarness.store(7)));
+    cluster.advance(Duration.ofSeconds(leaderIsDown ? 21 : 1));
+    if (leaderIsDown) {
+      cluster.leader().kill();
+    }
+    node.kill();
+    node.engine = crashed.reopen();
+    node.log = oldLog;
+
+    CompletableFuture<Long> started = node.restart();
+    cluster.advance(Duration.ofSeconds(10));
+
+    assertThat(started)
+        .failsWithin(Duration.ZERO)
+        .withThrowableOfType(ExecutionException.class)
+        .withMessageContaining("its data directory is an older copy");
+    assertThat(node.leads()).isFalse();
   }
 
   @Test

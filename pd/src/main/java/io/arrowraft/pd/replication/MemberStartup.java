@@ -4,6 +4,7 @@ import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.state.StateWrite;
 import io.arrowraft.proto.pd.MemberIdentity;
 import io.arrowraft.raft.log.LogStore;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.WorkerPool;
 import java.util.List;
@@ -82,7 +83,11 @@ final class MemberStartup {
       } else if (stored.needsToBootstrap()) {
         bootstrap(stored, identity);
       } else {
-        opened.complete(new Opened(stored, identity, stored.mark()));
+        callbacks
+            .requireLatest(identity.getMemberId(), stored.lastIndex())
+            .whenComplete(
+                (latest, failure) ->
+                    Async.complete(opened, new Opened(stored, identity, stored.mark()), failure));
       }
     } catch (RuntimeException unreadable) {
       opened.completeExceptionally(unreadable);

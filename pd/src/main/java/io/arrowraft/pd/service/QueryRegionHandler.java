@@ -2,7 +2,6 @@ package io.arrowraft.pd.service;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.region.RegionInfo;
-import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.pdpb.ErrorType;
 import io.arrowraft.proto.pdpb.PDGrpc;
 import io.arrowraft.proto.pdpb.QueryRegionRequest;
@@ -10,6 +9,7 @@ import io.arrowraft.proto.pdpb.QueryRegionResponse;
 import io.arrowraft.proto.pdpb.RegionResponse;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.limits.PacedStream;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -17,6 +17,7 @@ import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -31,12 +32,12 @@ final class QueryRegionHandler {
   private static final int QUERIES_MAX = 50_000;
 
   private final LeaderState leader;
-  private final RegionTree regions;
+  private final RegionVisibility visibility;
   private final ClientClassifier clients;
 
-  QueryRegionHandler(LeaderState leader, ClientClassifier clients) {
+  QueryRegionHandler(LeaderState leader, RegionVisibility visibility, ClientClassifier clients) {
     this.leader = leader;
-    this.regions = leader.regions();
+    this.visibility = visibility;
     this.clients = clients;
   }
 
@@ -46,7 +47,8 @@ final class QueryRegionHandler {
         PacedStream.of((responses, call) -> new Requests(responses, call, bindings.loop())));
   }
 
-  private QueryRegionResponse respond(QueryRegionRequest request, RpcCall call) {
+  private QueryRegionResponse respond(
+      QueryRegionRequest request, VisibleRegions regions, RpcCall call) {
     Headers.require(leader, request.getHeader());
     long clusterId = leader.state().clusterId();
     int queries = request.getIdsCount() + request.getKeysCount() + request.getPrevKeysCount();
@@ -113,6 +115,9 @@ final class QueryRegionHandler {
     private final RpcCall call;
     private final EventLoop loop;
 
+    /** Completes when all received requests have been handled. Confined to the event loop. */
+    private CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
+
     Requests(RpcStream<QueryRegionResponse> responses, RpcCall call, EventLoop loop) {
       this.responses = responses;
       this.call = call;
@@ -124,18 +129,24 @@ final class QueryRegionHandler {
     public void onMessage(QueryRegionRequest request) {
       loop.execute(
           () -> {
-            try {
-              responses.send(respond(request, call));
-              responses.request(1);
-            } catch (RuntimeException rejected) {
-              responses.fail(Headers.toRpcException(rejected));
-            }
+            sent =
+                sent.thenCompose(earlier -> visibility.of(call))
+                    .thenAccept(
+                        regions -> {
+                          responses.send(respond(request, regions, call));
+                          responses.request(1);
+                        })
+                    .exceptionally(
+                        rejected -> {
+                          responses.fail(Headers.toRpcException(Async.cause(rejected)));
+                          return null;
+                        });
           });
     }
 
     @Override
     public void onComplete() {
-      loop.execute(responses::complete);
+      loop.execute(() -> sent.thenRun(responses::complete));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.arrowraft.proto.pd.LastRecoveryRequest;
 import io.arrowraft.proto.pd.LastRecoveryResponse;
 import io.arrowraft.proto.pd.StateCopy;
 import io.arrowraft.proto.pd.StatisticsGrpc;
+import io.arrowraft.runtime.rpc.RpcCall;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,16 +48,28 @@ public final class RecoveryHistory {
     return missing.isEmpty();
   }
 
-  void bind(PdRpcBindings bindings) {
+  void bind(PdRpcBindings bindings, RegionVisibility visibility) {
     bindings.always(
         StatisticsGrpc.getLastRecoveryMethod(),
         LastRecoveryRequest::getHeader,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
-                LastRecoveryResponse.newBuilder()
-                    .setHeader(ok)
-                    .setTimestamp(last(hex(request.getStartKey()), hex(request.getEndKey())))
-                    .build()));
+            last(request, visibility, call)
+                .thenApply(
+                    last ->
+                        LastRecoveryResponse.newBuilder()
+                            .setHeader(ok)
+                            .setTimestamp(last)
+                            .build()));
+  }
+
+  private CompletableFuture<Long> last(
+      LastRecoveryRequest request, RegionVisibility visibility, RpcCall call) {
+    return entries().isEmpty()
+        ? CompletableFuture.completedFuture(0L)
+        : visibility
+            .of(call)
+            .thenApply(visible -> visible.widened(request.getStartKey(), request.getEndKey()))
+            .thenApply(range -> last(hex(range.getStartKey()), hex(range.getEndKey())));
   }
 
   /** Hexadecimal strings sort like the keys that they encode. */

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.pd.region.RegionInfo;
-import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.metapb.Region;
 import java.util.Optional;
 
@@ -47,8 +46,8 @@ enum RegionBoundaryFormat {
    * Returns the nearest region before the region that contains {@code key}, skipping regions whose
    * range is empty in this format.
    */
-  Optional<RegionInfo> previous(RegionTree regions, ByteString key) {
-    Optional<RegionInfo> found = regions.findPrevious(key);
+  Optional<RegionInfo> previous(VisibleRegions regions, ByteString key) {
+    Optional<RegionInfo> found = regions.find(key).flatMap(regions::before);
     while (found.isPresent() && !shows(found.get())) {
       found = regions.before(found.get());
     }

@@ -3,11 +3,13 @@ package io.arrowraft.pd.service;
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
+import io.arrowraft.pd.state.StateCopies;
 import io.arrowraft.proto.pd.ListRewritesRequest;
 import io.arrowraft.proto.pd.ListRewritesResponse;
 import io.arrowraft.proto.pd.RecordRewriteRequest;
 import io.arrowraft.proto.pd.RecordRewriteResponse;
 import io.arrowraft.proto.pd.StatisticsGrpc;
+import io.arrowraft.proto.pdpb.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * entry is a setting. It is kept until GC passes it, because no backup can build on an older state.
  */
 final class RewriteHistory {
-  private static final String PREFIX = "rewritten-range/";
+  private static final String PREFIX = StateCopies.REWRITES;
 
   /** Beyond this number of entries, a new range is joined with the closest one. */
   private static final int ENTRIES_MAX = 100;
@@ -62,7 +64,7 @@ final class RewriteHistory {
     this.leader = leader;
   }
 
-  void bind(PdRpcBindings bindings) {
+  void bind(PdRpcBindings bindings, RegionVisibility visibility) {
     bindings.always(
         StatisticsGrpc.getRecordRewriteMethod(),
         RecordRewriteRequest::getHeader,
@@ -72,8 +74,22 @@ final class RewriteHistory {
     bindings.always(
         StatisticsGrpc.getListRewritesMethod(),
         ListRewritesRequest::getHeader,
-        (request, ok, call) ->
-            CompletableFuture.completedFuture(since(request.getAfter()).setHeader(ok).build()));
+        (request, ok, call) -> {
+          ListRewritesResponse.Builder response = since(request.getAfter()).setHeader(ok);
+          return response.getRangesCount() == 0
+              ? CompletableFuture.completedFuture(response.build())
+              : visibility.of(call).thenApply(visible -> widened(response, visible));
+        });
+  }
+
+  /** The bounds of an import are the keys of its first and last row. */
+  private static ListRewritesResponse widened(
+      ListRewritesResponse.Builder response, VisibleRegions visible) {
+    for (var range : response.getRangesBuilderList()) {
+      KeyRange wider = visible.widened(range.getStartKey(), range.getEndKey());
+      range.setStartKey(wider.getStartKey()).setEndKey(wider.getEndKey());
+    }
+    return response.build();
   }
 
   CompletableFuture<PdResult> record(ByteString start, ByteString end) {

@@ -2,7 +2,6 @@ package io.arrowraft.pd.service;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.pd.region.RegionInfo;
-import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.pdpb.BatchScanRegionsRequest;
 import io.arrowraft.proto.pdpb.BatchScanRegionsResponse;
@@ -21,7 +20,6 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -32,11 +30,11 @@ final class RoutingHandlers {
   /** Maximum number of regions per response. */
   private static final int REGIONS_MAX = 50_000;
 
-  private final RegionTree regions;
+  private final RegionVisibility visibility;
   private final ClientClassifier clients;
 
-  RoutingHandlers(RegionTree regions, ClientClassifier clients) {
-    this.regions = regions;
+  RoutingHandlers(RegionVisibility visibility, ClientClassifier clients) {
+    this.visibility = visibility;
     this.clients = clients;
   }
 
@@ -46,47 +44,69 @@ final class RoutingHandlers {
         GetRegionRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
-                toResponse(ok, regions.find(request.getRegionKey()), view(request, call))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        toResponse(ok, regions.find(request.getRegionKey()), view(request, call))));
     bindings.bootstrapped(
         PDGrpc.getGetPrevRegionMethod(),
         GetRegionRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(previous(request, ok, view(request, call))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        toResponse(
+                            ok,
+                            view(request, call).previous(regions, request.getRegionKey()),
+                            view(request, call))));
     bindings.bootstrapped(
         PDGrpc.getGetRegionByIDMethod(),
         GetRegionByIDRequest::getHeader,
         RoutingHandlers::emptyResponse,
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
-                toResponse(
-                    ok,
-                    regions.find(request.getRegionId()),
-                    clients.view(request.getHeader(), call, List.of()))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        toResponse(
+                            ok,
+                            regions.find(request.getRegionId()),
+                            clients.view(request.getHeader(), call, List.of()))));
     bindings.bootstrapped(
         PDGrpc.getScanRegionsMethod(),
         ScanRegionsRequest::getHeader,
         header -> ScanRegionsResponse.newBuilder().setHeader(header).build(),
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
-                scan(
-                    request,
-                    ok,
-                    clients.view(
-                        request.getHeader(),
-                        call,
-                        List.of(request.getStartKey(), request.getEndKey())))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        scan(
+                            regions,
+                            request,
+                            ok,
+                            clients.view(
+                                request.getHeader(),
+                                call,
+                                List.of(request.getStartKey(), request.getEndKey())))));
     bindings.bootstrapped(
         PDGrpc.getBatchScanRegionsMethod(),
         BatchScanRegionsRequest::getHeader,
         header -> BatchScanRegionsResponse.newBuilder().setHeader(header).build(),
         (request, ok, call) ->
-            CompletableFuture.completedFuture(
-                batchScan(
-                    request,
-                    ok,
-                    clients.view(request.getHeader(), call, keys(request.getRangesList())))));
+            visibility
+                .of(call)
+                .thenApply(
+                    regions ->
+                        batchScan(
+                            regions,
+                            request,
+                            ok,
+                            clients.view(
+                                request.getHeader(), call, keys(request.getRangesList())))));
   }
 
   private RegionBoundaryFormat view(GetRegionRequest request, RpcCall call) {
@@ -97,11 +117,6 @@ final class RoutingHandlers {
     return ranges.stream()
         .flatMap(range -> Stream.of(range.getStartKey(), range.getEndKey()))
         .toList();
-  }
-
-  private GetRegionResponse previous(
-      GetRegionRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
-    return toResponse(ok, view.previous(regions, request.getRegionKey()), view);
   }
 
   private static GetRegionResponse emptyResponse(ResponseHeader header) {
@@ -134,8 +149,11 @@ final class RoutingHandlers {
     return message.build();
   }
 
-  private ScanRegionsResponse scan(
-      ScanRegionsRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
+  private static ScanRegionsResponse scan(
+      VisibleRegions regions,
+      ScanRegionsRequest request,
+      ResponseHeader ok,
+      RegionBoundaryFormat view) {
     ScanRegionsResponse.Builder response = ScanRegionsResponse.newBuilder().setHeader(ok);
     int limit = limit(request.getLimit());
     for (RegionInfo region :
@@ -150,8 +168,11 @@ final class RoutingHandlers {
     return response.build();
   }
 
-  private BatchScanRegionsResponse batchScan(
-      BatchScanRegionsRequest request, ResponseHeader ok, RegionBoundaryFormat view) {
+  private static BatchScanRegionsResponse batchScan(
+      VisibleRegions regions,
+      BatchScanRegionsRequest request,
+      ResponseHeader ok,
+      RegionBoundaryFormat view) {
     requireSortedAndDisjoint(request.getRangesList());
     BatchScanRegionsResponse.Builder response = BatchScanRegionsResponse.newBuilder();
     int limit = limit(request.getLimit());

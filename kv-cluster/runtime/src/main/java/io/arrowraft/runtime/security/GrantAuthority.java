@@ -1,6 +1,7 @@
 package io.arrowraft.runtime.security;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,14 @@ public interface GrantAuthority {
    */
   CompletableFuture<Map<Bytes, Denial>> check(String user, List<KeyAccess> accesses, long startTs);
 
+  /**
+   * Returns whether a user's import needs no record for backups: the user is not restricted, or the
+   * range is in a staging table that has not been published when this is called.
+   *
+   * @param range encoded keys
+   */
+  CompletableFuture<Boolean> mayImportUnrecorded(String user, KeyRange range);
+
   /** Describes a write for the audit log if it changes a table, view, namespace or user. */
   Optional<String> describeCatalogChange(KeyAccess write);
 
@@ -80,6 +89,13 @@ public interface GrantAuthority {
   CompletableFuture<OptionalLong> decide(Bytes primary, long startTs);
 
   /**
+   * Checks a transaction at its primary key, and pushes it past a reader's timestamp if possible.
+   *
+   * @param callerTs the read timestamp, or 0 for none
+   */
+  CompletableFuture<LockStatus> status(Bytes primary, long startTs, long callerTs);
+
+  /**
    * Checks the transaction that has locked a key, as a client does that has encountered the lock.
    * If the lock no longer exists, the state is {@code ALIVE}.
    *
@@ -89,6 +105,12 @@ public interface GrantAuthority {
 
   /** Resolves, or waits for, the locks in a range whose transactions started by {@code maxTs}. */
   CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, long maxTs);
+
+  /**
+   * Returns the ranges to which a user has no access of any kind, from the current grants. The keys
+   * are encoded, and the ranges are sorted and neither overlap nor touch.
+   */
+  CompletableFuture<List<KeyRange>> hiddenRanges(String user);
 
   /** Returns a predicate for the keys that a response may reveal to a user. */
   CompletableFuture<Predicate<Bytes>> visibleKeys(String user);

@@ -24,6 +24,7 @@ import io.arrowraft.server.columnar.ChunkLocator;
 import io.arrowraft.server.columnar.ColumnarTier;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.MeteredCall;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrors;
@@ -76,7 +77,8 @@ public final class CoprocessorEndpoint implements AutoCloseable {
       CoprocessorCounters counters,
       ColumnarTier columnar,
       ChunkLocator chunks,
-      FlowController flow) {}
+      FlowController flow,
+      GrantGuard grants) {}
 
   /**
    * A request to execute.
@@ -381,7 +383,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
                         "The request needs at least one key range, and its ranges must be ascending"
                             + " and must not overlap."));
     ReadView view =
-        ReadViews.of(request.getContext(), request.getStartTs())
+        ReadViews.of(request.getContext(), request.getStartTs(), wiring.grants())
             .orElseThrow(
                 () ->
                     new PlanRejectedException(

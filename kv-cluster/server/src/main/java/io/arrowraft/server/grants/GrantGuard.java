@@ -7,6 +7,8 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.grants.DelegatedRequest;
 import io.arrowraft.proto.grants.DelegatedResponse;
 import io.arrowraft.proto.grants.GrantsGrpc;
+import io.arrowraft.proto.grants.HiddenRangesRequest;
+import io.arrowraft.proto.grants.HiddenRangesResponse;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusRequest;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
@@ -30,6 +32,7 @@ import io.arrowraft.runtime.security.Role;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.storage.mvcc.Lock;
+import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.storage.txn.LockOwner;
 import io.arrowraft.storage.txn.TxnError;
 import io.arrowraft.storage.txn.TxnResult;
@@ -58,13 +61,22 @@ public final class GrantGuard {
       RpcMethods.of(GrantsGrpc.getReserveTableIdMethod());
   private static final RpcMethod<DelegatedRequest, DelegatedResponse> RUN =
       RpcMethods.of(GrantsGrpc.getRunSchemaChangeMethod());
+  private static final RpcMethod<HiddenRangesRequest, HiddenRangesResponse> HIDDEN =
+      RpcMethods.of(GrantsGrpc.getHiddenRangesMethod());
 
   private final GrantAuthority authority;
   private final EventLoop timers;
+  private final ReadView.Verifier lockVerifier;
 
   public GrantGuard(GrantAuthority authority, EventLoop timers) {
     this.authority = authority;
     this.timers = timers;
+    this.lockVerifier = authority == null ? ReadView.Verifier.NONE : new VerifiedLocks(authority);
+  }
+
+  /** Returns the verifier of the locks that a read claims to have resolved. */
+  public ReadView.Verifier lockVerifier() {
+    return lockVerifier;
   }
 
   /** Returns the authority if grants apply to the caller. */
@@ -137,7 +149,20 @@ public final class GrantGuard {
     return RpcService.named(GrantsGrpc.SERVICE_NAME)
         .unary(RESERVE, (request, call) -> delegated(RESERVE, call, () -> reserve(request, call)))
         .unary(RUN, (request, call) -> delegated(RUN, call, () -> run(request, call)))
+        .unary(HIDDEN, (request, call) -> hiddenRanges(request, call))
         .build();
+  }
+
+  private CompletionStage<HiddenRangesResponse> hiddenRanges(
+      HiddenRangesRequest request, RpcCall call) {
+    if (authority == null) {
+      throw new RpcException(RpcStatus.FAILED_PRECONDITION, "This store does not enforce grants.");
+    }
+    return once(
+        authority.hiddenRanges(request.getUser()).thenApply(HiddenKeys::response),
+        HIDDEN,
+        call,
+        CompletableFuture::completedFuture);
   }
 
   private CompletionStage<DelegatedResponse> delegated(

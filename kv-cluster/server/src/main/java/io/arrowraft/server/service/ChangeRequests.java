@@ -16,6 +16,7 @@ import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.server.changes.RecentChanges;
 import io.arrowraft.server.flow.MemoryGuard;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.slowlog.SlowLog;
 import io.arrowraft.server.txn.ChangeReads;
@@ -57,6 +58,7 @@ final class ChangeRequests {
   private final MemoryLocks memoryLocks;
   private final TimestampSync sync;
   private final RecentChanges recent;
+  private final GrantGuard grants;
 
   ChangeRequests(
       RequestGate gate,
@@ -64,13 +66,15 @@ final class ChangeRequests {
       SnapshotReads reads,
       MemoryLocks memoryLocks,
       TimestampSync sync,
-      RecentChanges recent) {
+      RecentChanges recent,
+      GrantGuard grants) {
     this.gate = gate;
     this.responder = responder;
     this.reads = reads;
     this.memoryLocks = memoryLocks;
     this.sync = sync;
     this.recent = recent;
+    this.grants = grants;
   }
 
   RpcService bind(SlowLog slow, MemoryGuard memory) {
@@ -88,7 +92,7 @@ final class ChangeRequests {
           RegionContext region = gate.admit(request, request.getContext(), call);
           ChangeReads.Request wanted = wanted(request);
           ReadView view =
-              ReadViews.of(request.getContext(), request.getVersion())
+              ReadViews.of(request.getContext(), request.getVersion(), grants)
                   .orElseThrow(
                       () ->
                           new InvalidStoreRequestException(

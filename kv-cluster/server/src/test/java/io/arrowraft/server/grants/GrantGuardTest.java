@@ -3,13 +3,17 @@ package io.arrowraft.server.grants;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.deadlock.WaitForEntry;
 import io.arrowraft.proto.kvrpcpb.Deadlock;
 import io.arrowraft.proto.kvrpcpb.GetRequest;
 import io.arrowraft.proto.kvrpcpb.GetResponse;
 import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockResponse;
+import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -57,6 +61,25 @@ class GrantGuardTest {
     assertThat(hidden.removeFrom(response)).isEqualTo(deadlock(own, other));
   }
 
+  @Test
+  void regionErrorOmitsTheBoundariesThatTheUserMayNotRead() {
+    ByteString own = ByteString.copyFrom(Memcomparable.encode(Bytes.ofUtf8("own")));
+    Region shown = Region.newBuilder().setEndKey(own).build();
+    GetResponse.Builder expected = GetResponse.newBuilder();
+    expected.getRegionErrorBuilder().getEpochNotMatchBuilder().addCurrentRegions(shown);
+    expected.getRegionErrorBuilder().getKeyNotInRegionBuilder().setRegionId(2);
+    GetResponse.Builder response = expected.build().toBuilder();
+    response.getRegionErrorBuilder().getKeyNotInRegionBuilder().setEndKey(utf8("secret"));
+    response
+        .getRegionErrorBuilder()
+        .getEpochNotMatchBuilder()
+        .addCurrentRegions(Region.newBuilder().setStartKey(own).setEndKey(utf8("secret")));
+
+    assertThat(HiddenKeys.mayApplyTo(response.build())).isTrue();
+    assertThat(new HiddenKeys(Bytes.ofUtf8("own")::equals).removeFrom(response.build()))
+        .isEqualTo(expected.build());
+  }
+
   private static PessimisticLockResponse deadlock(WaitForEntry... chain) {
     return PessimisticLockResponse.newBuilder()
         .addErrors(
@@ -93,6 +116,11 @@ class GrantGuardTest {
     }
 
     @Override
+    public CompletableFuture<Boolean> mayImportUnrecorded(String user, KeyRange range) {
+      return failed();
+    }
+
+    @Override
     public Optional<String> describeCatalogChange(KeyAccess write) {
       return Optional.empty();
     }
@@ -114,12 +142,22 @@ class GrantGuardTest {
     }
 
     @Override
+    public CompletableFuture<LockStatus> status(Bytes primary, long startTs, long callerTs) {
+      return failed();
+    }
+
+    @Override
     public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
       return failed();
     }
 
     @Override
     public CompletableFuture<Void> resolveLocks(Bytes start, Bytes end, long maxTs) {
+      return failed();
+    }
+
+    @Override
+    public CompletableFuture<List<KeyRange>> hiddenRanges(String user) {
       return failed();
     }
 

@@ -37,6 +37,7 @@ import io.arrowraft.server.consistency.ConsistencyReport;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.FlowLimits;
+import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.ingest.ImportFixture;
 import io.arrowraft.server.ingest.ImportServices;
 import io.arrowraft.server.ingest.IngestConfig;
@@ -148,7 +149,8 @@ class IngestClusterTest {
             new ImportServices.Admission(
                 new FlowController(FlowLimits.defaults(), cluster.world, environment.meters()),
                 new MaxTsLimit(cluster.world, () -> CompletableFuture.completedFuture(TS)),
-                RewriteRecorder.NONE),
+                RewriteRecorder.NONE,
+                GrantGuard.NONE),
             new OtherStores(),
             environment.loops().newLoop("import-timers"));
     services.start();

@@ -7,6 +7,7 @@ import io.arrowraft.client.internal.table.schema.MetaCounter;
 import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.TimeSource;
@@ -169,6 +170,20 @@ public final class CatalogGrants implements GrantAuthority {
   }
 
   @Override
+  public CompletableFuture<Boolean> mayImportUnrecorded(String user, KeyRange range) {
+    return withPolicy(
+        (policy, isCurrent) -> {
+          boolean trusted = policy.restrictionsOf(user).isEmpty();
+          Optional<TableOwners.Reservation> staged = policy.owners().stagedAround(range);
+          return trusted || staged.isEmpty()
+              ? CompletableFuture.completedFuture(trusted)
+              : policies
+                  .verified(policy.owners(), staged.get())
+                  .thenApply(current -> current.staged(staged.get().tableId()).isPresent());
+        });
+  }
+
+  @Override
   public Optional<String> describeCatalogChange(KeyAccess write) {
     boolean audited =
         write.key().startsWith(MetaKeys.tables())
@@ -263,6 +278,14 @@ public final class CatalogGrants implements GrantAuthority {
   }
 
   @Override
+  public CompletableFuture<LockStatus> status(Bytes primary, long startTs, long callerTs) {
+    return client
+        .get()
+        .thenCompose(
+            connected -> connected.transactions().resolver().statusFor(primary, startTs, callerTs));
+  }
+
+  @Override
   public CompletableFuture<LockStatus> statusOfLock(Bytes key, long startTs, long callerTs) {
     return client
         .get()
@@ -276,6 +299,11 @@ public final class CatalogGrants implements GrantAuthority {
         .get()
         .thenCompose(
             connected -> connected.transactions().resolveLocks(start, end, new Timestamp(maxTs)));
+  }
+
+  @Override
+  public CompletableFuture<List<KeyRange>> hiddenRanges(String user) {
+    return policies.current().thenApply(policy -> policy.hiddenFrom(user));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.arrowraft.client.internal.table.UserAccount.Grant;
 import io.arrowraft.runtime.security.GrantAuthority.Denial;
 import io.arrowraft.table.TableName;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The grants of one user. The {@code require} methods throw {@link Denial}. */
 record Privileges(String user, Set<Grant> grants) {
@@ -37,6 +38,11 @@ record Privileges(String user, Set<Grant> grants) {
     private static String sql(String name) {
       return name.isEmpty() ? "*" : "`" + name.replace("`", "``") + "`";
     }
+  }
+
+  boolean hasAny(Scope scope) {
+    return Stream.of(SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, DROP, ADMIN)
+        .anyMatch(privilege -> has(scope, privilege));
   }
 
   boolean has(Scope scope, String privilege) {
