@@ -20,6 +20,7 @@ import io.grpc.StatusRuntimeException;
 import java.net.InetSocketAddress;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Finds the session of each call. A bearer token names an existing session. A handshake opens a new
@@ -80,20 +81,26 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
       session =
           hasToken
               ? sessions.find(credentials.substring(BEARER.length()))
-              : Context.ROOT.call(
-                  () -> logIn(call, connection, credentials, ClientDefects.of(headers)));
+              : Context.ROOT.call(() -> logIn(call, connection, credentials));
     } catch (Exception failure) {
       StatusRuntimeException error = FlightErrors.translate(failure);
       call.close(error.getStatus(), error.getTrailers());
       return new ServerCall.Listener<>() {};
     }
-    session.attach(connection);
+    session.attach(connection, ClientDefects.of(headers));
     if (connection.closed) {
       sessions.disconnected(connection);
     }
     return Contexts.interceptCall(
         Context.current().withValue(SESSION, session),
-        hasToken ? call : returningToken(call, session),
+        withHeaders(
+            call,
+            response -> {
+              ClientDefects.offerCookie(headers, response);
+              if (!hasToken) {
+                response.put(AUTHORIZATION, BEARER + session.token());
+              }
+            }),
         headers,
         next);
   }
@@ -102,14 +109,13 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
     return credentials.regionMatches(true, 0, scheme, 0, scheme.length());
   }
 
-  private FlightSession logIn(
-      ServerCall<?, ?> call, Connection connection, String credentials, ClientDefects defects) {
+  private FlightSession logIn(ServerCall<?, ?> call, Connection connection, String credentials) {
     InetSocketAddress client =
         (InetSocketAddress) call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     // The lock also limits a connection to one expensive password check at a time.
     synchronized (connection) {
       if ("Handshake".equals(call.getMethodDescriptor().getBareMethodName())) {
-        return sessions.open(authenticate(credentials, client), client, defects);
+        return sessions.open(authenticate(credentials, client), client);
       }
       FlightSession previous = connection.session;
       if (previous != null && credentials.equals(connection.credentials)) {
@@ -120,7 +126,7 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
         }
         return previous;
       }
-      connection.session = sessions.open(authenticate(credentials, client), client, defects);
+      connection.session = sessions.open(authenticate(credentials, client), client);
       connection.credentials = credentials;
       return connection.session;
     }
@@ -150,15 +156,15 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
     }
   }
 
-  private static <Q, R> ServerCall<Q, R> returningToken(
-      ServerCall<Q, R> call, FlightSession session) {
+  private static <Q, R> ServerCall<Q, R> withHeaders(
+      ServerCall<Q, R> call, Consumer<Metadata> addition) {
     return new SimpleForwardingServerCall<>(call) {
       private boolean sent;
 
       @Override
       public void sendHeaders(Metadata headers) {
         sent = true;
-        headers.put(AUTHORIZATION, BEARER + session.token());
+        addition.accept(headers);
         super.sendHeaders(headers);
       }
 

@@ -30,7 +30,9 @@ final class FlightSession implements AutoCloseable {
   private final FlightResources resources;
   private final OpenResults results;
   private final SqlSession sql;
-  private final ClientDefects defects;
+
+  /** Those of the latest call. */
+  private volatile ClientDefects defects;
 
   /** The call that holds the lock, or null. Guarded by this object's monitor. */
   private Context running;
@@ -43,13 +45,10 @@ final class FlightSession implements AutoCloseable {
   private volatile boolean inTransaction;
   private volatile boolean closed;
 
-  FlightSession(
-      FlightResources resources, SqlUser user, String clientAddress, ClientDefects defects) {
-    this.defects = defects;
+  FlightSession(FlightResources resources, SqlUser user, String clientAddress) {
     this.resources = resources;
     this.results = new OpenResults(resources);
     this.sql = resources.engine().open(user, Dialect.SPARK, clientAddress, this::close);
-    defects.restrict(sql);
   }
 
   ClientDefects defects() {
@@ -79,6 +78,7 @@ final class FlightSession implements AutoCloseable {
         session -> {
           results.bufferRemainder();
           checkCancelled();
+          defects.restrict(session);
           return statements.apply(session);
         });
   }
@@ -214,7 +214,8 @@ final class FlightSession implements AutoCloseable {
   }
 
   /** Records that a call of this session has arrived on a connection. */
-  void attach(Object connection) {
+  void attach(Object connection, ClientDefects ofCall) {
+    defects = ofCall;
     connections.add(connection);
     lastUseNanos = System.nanoTime();
   }

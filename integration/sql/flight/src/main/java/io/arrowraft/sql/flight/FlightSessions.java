@@ -34,9 +34,9 @@ final class FlightSessions implements AutoCloseable {
             this::expire, EXPIRY_INTERVAL_MILLIS, EXPIRY_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  FlightSession open(SqlUser user, InetSocketAddress client, ClientDefects defects) {
+  FlightSession open(SqlUser user, InetSocketAddress client) {
     String address = client.getAddress().getHostAddress() + ":" + client.getPort();
-    FlightSession session = new FlightSession(resources, user, address, defects);
+    FlightSession session = new FlightSession(resources, user, address);
     sessions.put(session.token(), session);
     return session;
   }

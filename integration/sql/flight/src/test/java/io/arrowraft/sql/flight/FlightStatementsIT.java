@@ -29,6 +29,7 @@ import org.apache.arrow.flight.HeaderCallOption;
 import org.apache.arrow.flight.SetSessionOptionsRequest;
 import org.apache.arrow.flight.SetSessionOptionsResult;
 import org.apache.arrow.flight.SetSessionOptionsResult.ErrorValue;
+import org.apache.arrow.flight.sql.FlightSqlClient;
 import org.apache.arrow.flight.sql.FlightSqlClient.PreparedStatement;
 import org.apache.arrow.flight.sql.FlightSqlClient.Savepoint;
 import org.apache.arrow.flight.sql.FlightSqlClient.Transaction;
@@ -174,6 +175,18 @@ class FlightStatementsIT {
       accepting.sql().executeUpdate(update, new HeaderCallOption(headers));
     }
     assertThat(other.rows("SELECT n FROM t")).containsExactly("2");
+  }
+
+  @Test
+  void recognizesAnOldJdbcDriverByItsCookies() {
+    String update = "UPDATE " + namespace + ".t SET n = n + 1";
+    try (FlightTestClient jdbc = FlightTestClient.connectWithCookies();
+        FlightSqlClient.PreparedStatement prepared = jdbc.sql().prepare(update)) {
+      fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, prepared::executeUpdate);
+      fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, prepared::execute);
+      jdbc.run("BEGIN", update, "COMMIT");
+    }
+    assertThat(other.rows("SELECT n FROM t")).containsExactly("1");
   }
 
   @Test

@@ -20,6 +20,7 @@ import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.flight.FlightStatusCode;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.flight.Location;
+import org.apache.arrow.flight.client.ClientCookieMiddleware;
 import org.apache.arrow.flight.sql.FlightSqlClient;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -58,6 +59,15 @@ record FlightTestClient(FlightClient flight, FlightSqlClient sql) implements Aut
                 .usePlaintext()
                 .userAgent(userAgent)
                 .build());
+    return new FlightTestClient(flight, new FlightSqlClient(flight));
+  }
+
+  /** Connects as the JDBC driver does up to version 18.3. */
+  static FlightTestClient connectWithCookies() {
+    FlightClient flight =
+        FlightClient.builder(ALLOCATOR, Location.forGrpcInsecure("127.0.0.1", SERVER.port()))
+            .intercept(new ClientCookieMiddleware.Factory())
+            .build();
     return new FlightTestClient(flight, new FlightSqlClient(flight));
   }
 
