@@ -73,7 +73,9 @@ public final class QueryRouter implements AutoCloseable {
     context.reads().beforeQuery(sources.current(), sources.unlocked());
     if (route != Route.LOCAL) {
       for (TableName table : sources.current()) {
-        context.reads().beforeScan(table, context.reader(), () -> List.of(KeyRange.ALL), false);
+        context
+            .reads()
+            .beforeScan(table, context.reader(), null, () -> List.of(KeyRange.ALL), false);
       }
     }
   }

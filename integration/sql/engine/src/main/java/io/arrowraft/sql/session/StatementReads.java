@@ -78,19 +78,24 @@ public final class StatementReads {
   }
 
   /**
-   * Must precede each scan of a table's rows. Fails if the table no longer has the transaction's
-   * schema at the reader's timestamp, because its rows may then be stored under another table id.
+   * Must precede each scan of a table's rows. Fails if the transaction's schema cannot read the
+   * table at the reader's timestamp, for example because its rows have another table id.
    *
-   * @param rows supplies ranges that include the keys of all rows that the scan can return
+   * @param index the scanned index, or null
+   * @param ranges supplies the scanned ranges of index entries, or else of rows
    * @param locked whether the query locks the rows that it returns from the scan
    */
   public void beforeScan(
-      TableName table, TransactionalReader reader, Supplier<List<KeyRange>> rows, boolean locked) {
+      TableName table,
+      TransactionalReader reader,
+      String index,
+      Supplier<List<KeyRange>> ranges,
+      boolean locked) {
     if (reader instanceof StatementReader) {
       statement.await(statement.table(table).schemaAt(reader));
     }
     if (recorded != null && (recordsLocked || !locked)) {
-      rows.get().forEach(range -> recorded.add(table, reader, range));
+      ranges.get().forEach(range -> recorded.add(table, new TableReads.Read(reader, index, range)));
     }
   }
 

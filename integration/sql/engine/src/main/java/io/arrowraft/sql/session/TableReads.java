@@ -1,7 +1,6 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.client.internal.txn.TransactionalReader;
-import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -23,9 +23,15 @@ public final class TableReads {
   /** More ranges of one table are replaced by the whole table, at the earliest timestamp. */
   private static final int RANGES_MAX = 1024;
 
-  private record Read(TransactionalReader reader, KeyRange rows) {
-    boolean overlaps(Read other) {
-      return rows.intersection(other.rows).isPresent();
+  /**
+   * A scanned range.
+   *
+   * @param index the index whose entries the range contains, or null if it contains rows
+   */
+  public record Read(TransactionalReader reader, String index, KeyRange keys) {
+    /** Ranges of different indexes may have any rows in common. */
+    private boolean overlaps(Read other) {
+      return !Objects.equals(index, other.index) || keys.intersection(other.keys).isPresent();
     }
   }
 
@@ -35,11 +41,11 @@ public final class TableReads {
     byTable.computeIfAbsent(table, absent -> new ArrayList<>());
   }
 
-  void add(TableName table, TransactionalReader reader, KeyRange rows) {
+  void add(TableName table, Read read) {
     List<Read> reads = byTable.computeIfAbsent(table, absent -> new ArrayList<>());
-    reads.add(new Read(reader, rows));
+    reads.add(read);
     if (reads.size() > RANGES_MAX) {
-      Read whole = new Read(readers(reads).min(BY_TIMESTAMP).orElseThrow(), KeyRange.ALL);
+      Read whole = new Read(readers(reads).min(BY_TIMESTAMP).orElseThrow(), null, KeyRange.ALL);
       reads.clear();
       reads.add(whole);
     }
@@ -47,8 +53,7 @@ public final class TableReads {
 
   void addAll(TableReads other) {
     other.byTable.keySet().forEach(this::addTable);
-    other.byTable.forEach(
-        (table, reads) -> reads.forEach(read -> add(table, read.reader(), read.rows())));
+    other.byTable.forEach((table, reads) -> reads.forEach(read -> add(table, read)));
   }
 
   void remove(TransactionalReader reader) {
@@ -69,12 +74,11 @@ public final class TableReads {
     return byTable.values().stream().flatMap(TableReads::readers).min(BY_TIMESTAMP);
   }
 
-  /** Returns the reader of the first read whose range includes a row key. */
-  public Optional<TransactionalReader> firstOf(TableName table, Bytes rowKey) {
+  /** Returns the reads of a table, the earliest first. */
+  public List<Read> of(TableName table) {
     return byTable.getOrDefault(table, List.of()).stream()
-        .filter(read -> read.rows().contains(rowKey))
-        .map(Read::reader)
-        .min(BY_TIMESTAMP);
+        .sorted(Comparator.comparing(Read::reader, BY_TIMESTAMP))
+        .toList();
   }
 
   /** Returns for each table the reader of the first read that overlaps one of some later reads. */

@@ -10,6 +10,7 @@ import io.arrowraft.sql.session.TableReads;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +41,9 @@ record SourceConflicts(StatementContext context, TableName table) {
       return;
     }
     Map<TransactionalReader, List<Bytes>> byReader = new TreeMap<>(TableReads.BY_TIMESTAMP);
-    rowKeys.forEach(
-        key ->
-            reads
-                .firstOf(table, key)
-                .ifPresent(
-                    reader ->
-                        byReader.computeIfAbsent(reader, none -> new ArrayList<>()).add(key)));
+    firstReads(rowKeys.toList())
+        .forEach(
+            (key, reader) -> byReader.computeIfAbsent(reader, none -> new ArrayList<>()).add(key));
     byReader.forEach(
         (reader, keys) -> {
           if (differ(reader, keys)) {
@@ -70,10 +67,7 @@ record SourceConflicts(StatementContext context, TableName table) {
       return;
     }
     TransactionalReader earlier =
-        selected.stream()
-            .flatMap(key -> reads.firstOf(table, key).stream())
-            .min(TableReads.BY_TIMESTAMP)
-            .orElse(last.get());
+        firstReads(selected).values().stream().min(TableReads.BY_TIMESTAMP).orElse(last.get());
     Set<Bytes> before = context.reads().at(earlier, Map.of(), selection).orElse(selected);
     if (before.equals(selected)) {
       return;
@@ -83,8 +77,7 @@ record SourceConflicts(StatementContext context, TableName table) {
     Set<Bytes> different = new HashSet<>(before);
     different.addAll(now);
     different.removeIf(key -> before.contains(key) && now.contains(key));
-    if (different.stream()
-        .flatMap(key -> reads.firstOf(table, key).stream())
+    if (firstReads(different).values().stream()
         .anyMatch(reader -> TableReads.BY_TIMESTAMP.compare(reader, earlier) <= 0)) {
       throw conflict();
     }
@@ -114,6 +107,28 @@ record SourceConflicts(StatementContext context, TableName table) {
         && !before.equals(reads.at(context.reader(), Map.of(), selection).orElseThrow())) {
       throw conflict();
     }
+  }
+
+  /** Returns the reader of the first earlier read that covers a row, for each row that has one. */
+  private Map<Bytes, TransactionalReader> firstReads(Collection<Bytes> rowKeys) {
+    List<TableReads.Read> reads = context.reads().ofEarlierStatements().of(table);
+    List<Bytes> keys = List.copyOf(rowKeys);
+    Map<Bytes, TransactionalReader> first = new HashMap<>();
+    for (int from = 0; from < keys.size(); from += TableWriter.BATCH_ROWS) {
+      List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + TableWriter.BATCH_ROWS));
+      Map<String, IndexedRows> indexes = new HashMap<>();
+      for (TableReads.Read read : reads) {
+        Stream<Bytes> covered =
+            read.index() == null
+                ? batch.stream().filter(read.keys()::contains)
+                : indexes
+                    .computeIfAbsent(
+                        read.index(), name -> new IndexedRows(context, table, read, batch))
+                    .coveredBy(read);
+        covered.forEach(key -> first.putIfAbsent(key, read.reader()));
+      }
+    }
+    return first;
   }
 
   private SqlException conflict() {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what a writing statement reads while other transactions commit. */
 class SourceReadsTest {
@@ -183,6 +184,59 @@ class SourceReadsTest {
     other.run("UPDATE k SET v = 7 WHERE id = 3", "INSERT INTO k VALUES (4, 4, 0)");
     sql.run("UPDATE k SET v = v + 1", "UPDATE k SET state = 0 ORDER BY rand() LIMIT 1", "COMMIT");
     assertThat(sql.rows("SELECT id, v FROM k")).containsExactly("2|1", "3|8", "4|5");
+  }
+
+  @Test
+  void acceptsChangesOutsideTheScannedRangeOfAnIndex() {
+    sql.run("BEGIN", "INSERT INTO archive SELECT id, v FROM k WHERE state = 1");
+    other.run("UPDATE k SET v = 7 WHERE id = 2", "INSERT INTO k VALUES (3, 3, 2), (4, 4, 2)");
+    sql.run("UPDATE k SET v = v + 1 WHERE id = 2", "DELETE FROM k WHERE id = 4");
+    sql.run("INSERT INTO archive SELECT id, v FROM k WHERE state = 2");
+    other.run("INSERT INTO k VALUES (5, 5, 3)");
+    sql.run("DELETE FROM k WHERE state > 0", "COMMIT");
+    assertThat(sql.rows("SELECT id, v FROM k")).containsExactly("2|8");
+  }
+
+  @Test
+  void failsIfARowEntersLeavesOrChangesInTheScannedRangeOfAnIndex() {
+    String archive = "INSERT INTO archive SELECT id, v FROM k WHERE state = 1";
+    String delete = "DELETE FROM k WHERE state = 1";
+    for (String change :
+        List.of(
+            "INSERT INTO k VALUES (3, 3, 1)",
+            "UPDATE k SET state = 1 WHERE id = 2",
+            "UPDATE k SET state = NULL WHERE id = 1",
+            "UPDATE k SET v = 5 WHERE id = 1",
+            "DELETE FROM k WHERE id = 1")) {
+      assertConflict(archive, change, delete);
+    }
+
+    fill();
+    sql.run("BEGIN", archive);
+    other.run("UPDATE k SET state = 2 WHERE id = 2");
+    sql.run("INSERT INTO archive SELECT id, v FROM k WHERE state = 2");
+    other.run("UPDATE k SET state = 3 WHERE id = 2");
+    sql.fails(SqlError.DEADLOCK, "DELETE FROM k WHERE state = 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "coprocessor"})
+  void readsButDoesNotWriteASourceThatHasGainedAColumn(String route) {
+    String source = "source_" + route;
+    sql.run("CREATE TABLE " + source + " (id INT PRIMARY KEY, v INT)");
+    sql.run("SET arrowraft_route = '" + route + "'");
+    begin("REPEATABLE READ");
+    other.run(
+        "ALTER TABLE " + source + " ADD COLUMN w INT",
+        "INSERT INTO " + source + " VALUES (1, 2, 3)");
+    sql.run("INSERT INTO archive SELECT id, v FROM " + source);
+    assertThat(sql.rows("SELECT * FROM archive")).containsExactly("1|2");
+    sql.fails(SqlError.DEADLOCK, "DELETE FROM " + source);
+
+    sql.run("SET arrowraft_route = 'local'");
+    begin("REPEATABLE READ");
+    other.run("ALTER TABLE " + source + " DROP COLUMN v");
+    sql.fails(SqlError.DEADLOCK, "INSERT INTO archive SELECT id, v FROM " + source);
   }
 
   @Test

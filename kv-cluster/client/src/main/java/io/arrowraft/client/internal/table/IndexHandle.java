@@ -15,6 +15,7 @@ import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -192,6 +193,25 @@ public final class IndexHandle {
             rows -> rows.stream().map(row -> new KeyValue(row.rowKey(), row.value())).toList());
   }
 
+  /** Returns the key of the index entry of each of the given rows that exists, by row key. */
+  public CompletableFuture<Map<Bytes, Bytes>> entryKeys(
+      TransactionalReader reader, Collection<Bytes> rowKeys) {
+    return table.reading(
+        reader,
+        view -> {
+          IndexSchema index = index(view.schema());
+          RowCodec codec = view.codec();
+          return reader
+              .batchGet(rowKeys)
+              .thenApply(
+                  rows -> {
+                    Map<Bytes, Bytes> keys = new HashMap<>(rows);
+                    keys.replaceAll((key, row) -> entryKey(view, index, codec, key, row));
+                    return keys;
+                  });
+        });
+  }
+
   /** Reads the rows that index entries refer to, in the order of the entries. */
   private CompletableFuture<List<Found>> rows(
       TableView view, IndexSchema index, TransactionalReader reader, List<KeyValue> entries) {
@@ -220,13 +240,14 @@ public final class IndexHandle {
 
   private static boolean matchesEntry(
       TableView view, IndexSchema index, RowCodec codec, Found row) {
-    if (row.value() == null) {
-      return false;
-    }
-    Object[] values = codec.decodeValues(row.rowKey(), row.value());
-    return IndexEntries.of(view.written(), index, values, row.rowKey().unsafeArray())
-        .key()
-        .equals(row.position());
+    return row.value() != null
+        && entryKey(view, index, codec, row.rowKey(), row.value()).equals(row.position());
+  }
+
+  private static Bytes entryKey(
+      TableView view, IndexSchema index, RowCodec codec, Bytes rowKey, Bytes row) {
+    Object[] values = codec.decodeValues(rowKey, row);
+    return IndexEntries.of(view.written(), index, values, rowKey.unsafeArray()).key();
   }
 
   private static InvalidRequestException danglingEntry(

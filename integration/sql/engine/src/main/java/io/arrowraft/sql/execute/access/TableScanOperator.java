@@ -141,7 +141,8 @@ public final class TableScanOperator extends LocalOperator {
           .beforeScan(
               table.tableName(),
               reader(),
-              () -> path.index() == null ? choice.keys().asRanges() : List.of(KeyRange.ALL),
+              path.index() == null ? null : path.index().name(),
+              choice.keys()::asRanges,
               wait != null);
     }
     PageFetcher pages =

@@ -14,6 +14,7 @@ import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Binds a transaction to the schema version of a table that it first used. */
@@ -25,6 +26,9 @@ public final class SchemaFence implements CommitFence {
 
   /** The lease that allows {@link #newestCommitTs}; null unless this transaction is its writer. */
   private SchemaLease held;
+
+  /** A later version that a read has tolerated, which rules out writes; otherwise null. */
+  private volatile LoadedSchema successor;
 
   SchemaFence(SchemaCache cache) {
     this.cache = cache;
@@ -40,8 +44,7 @@ public final class SchemaFence implements CommitFence {
 
   /**
    * Returns the schema that this transaction uses, for a read at a statement's later snapshot.
-   * Fails if the schema is no longer valid there: an index or the table id may be out of use by
-   * then.
+   * Fails if a column, an index or the table id of that schema is out of use by then.
    */
   CompletableFuture<TableSchema> schemaAt(
       WritableTransaction transaction, SnapshotReader snapshot) {
@@ -51,8 +54,24 @@ public final class SchemaFence implements CommitFence {
               LoadedSchema relied = relied();
               return relied.isValidAt(snapshot.timestamp())
                   ? CompletableFuture.completedFuture(schema)
-                  : sameVersion(relied, cache.loadedAt(snapshot)).thenApply(same -> schema);
+                  : checked(relied, cache.loadedAt(snapshot), now -> allowsReads(relied, now))
+                      .thenApply(readable -> schema);
             });
+  }
+
+  private boolean allowsReads(LoadedSchema relied, LoadedSchema later) {
+    if (later.isSameVersion(relied)) {
+      return true;
+    }
+    successor = later;
+    TableSchema old = relied.schema();
+    TableSchema now = later.schema();
+    return now.tableId() == old.tableId()
+        && now.state() == SchemaState.PUBLIC
+        && now.columns().containsAll(old.columns())
+        && old.indexes().stream()
+            .filter(index -> index.state().reads())
+            .allMatch(now.indexes()::contains);
   }
 
   private synchronized LoadedSchema relied() {
@@ -63,7 +82,8 @@ public final class SchemaFence implements CommitFence {
    * Runs an operation that may write. From then on, the transaction can commit only while the
    * schema is valid, and only after the operation has completed.
    *
-   * @throws TransactionAbortedException if the table is currently closed to writes
+   * @throws TransactionAbortedException if the table is closed to writes, or is known to have
+   *     changed
    */
   public <T> CompletableFuture<T> writing(TableSchema schema, Supplier<CompletableFuture<T>> work) {
     if (schema.state() != SchemaState.PUBLIC) {
@@ -73,6 +93,9 @@ public final class SchemaFence implements CommitFence {
           "Table "
               + schema.tableName()
               + " is being truncated or replaced and temporarily rejects writes");
+    }
+    if (successor != null) {
+      throw superseded(relied(), successor);
     }
     begin();
     CompletableFuture<T> started;
@@ -116,21 +139,25 @@ public final class SchemaFence implements CommitFence {
 
   @Override
   public CompletableFuture<Void> extend() {
-    return sameVersion(relied(), cache.reload()).thenAccept(now -> extendTo(now.lease()));
+    LoadedSchema relied = relied();
+    return checked(relied, cache.reload(), now -> now.isSameVersion(relied))
+        .thenAccept(now -> extendTo(now.lease()));
   }
 
-  /** Returns {@code later}, or a failure if it is not the version that the transaction uses. */
-  private static CompletableFuture<LoadedSchema> sameVersion(
-      LoadedSchema relied, CompletableFuture<LoadedSchema> later) {
+  /** Returns {@code later}, or a failure if the transaction cannot continue with that version. */
+  private static CompletableFuture<LoadedSchema> checked(
+      LoadedSchema relied, CompletableFuture<LoadedSchema> later, Predicate<LoadedSchema> usable) {
     return later.handle(
         (now, failure) -> {
-          if (failure == null && now.isSameVersion(relied)) {
+          if (failure == null && usable.test(now)) {
             return now;
           }
-          throw failure == null
-              ? changed(relied, "the current version is " + now.schema().schemaVersion())
-              : gone(relied, Async.cause(failure));
+          throw failure == null ? superseded(relied, now) : gone(relied, Async.cause(failure));
         });
+  }
+
+  private static RuntimeException superseded(LoadedSchema relied, LoadedSchema now) {
+    return changed(relied, "the current version is " + now.schema().schemaVersion());
   }
 
   private synchronized void extendTo(SchemaLease lease) {
