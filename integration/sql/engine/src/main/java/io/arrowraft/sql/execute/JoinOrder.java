@@ -13,14 +13,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
+import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
+import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.InSet;
 import org.apache.spark.sql.catalyst.expressions.IsNotNull;
+import org.apache.spark.sql.catalyst.expressions.IsNull;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.plans.ExistenceJoin;
 import org.apache.spark.sql.catalyst.plans.FullOuter$;
 import org.apache.spark.sql.catalyst.plans.InnerLike;
@@ -134,8 +142,8 @@ record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, Scan
         inputs.stream()
             .flatMap(input -> Trees.list(input.output()).stream().map(Attribute::exprId).distinct())
             .toList();
-    if (new HashSet<>(columns).size() < columns.size()) {
-      // A projection between the joins hides a column that two inputs have in common.
+    if (mayFail(join) || new HashSet<>(columns).size() < columns.size()) {
+      // In the second case, a projection hides a column that two inputs have in common.
       inputs = List.of(join.left(), join.right());
       conjuncts = conjuncts(join);
     }
@@ -159,13 +167,37 @@ record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, Scan
         node instanceof Project project && project.projectList().forall(Attribute.class::isInstance)
             ? project.child()
             : node;
-    if (below instanceof Join join && join.joinType() instanceof InnerLike) {
+    if (below instanceof Join join && join.joinType() instanceof InnerLike && !mayFail(join)) {
       flatten(join.left(), inputs, conjuncts);
       flatten(join.right(), inputs, conjuncts);
       conjuncts.addAll(conjuncts(join));
     } else {
       inputs.add(node);
     }
+  }
+
+  /**
+   * Returns whether a join's condition can fail for some rows. Such a join keeps its two inputs,
+   * because the joins within them may remove those rows.
+   */
+  private static boolean mayFail(Join join) {
+    return join.condition().exists(condition -> condition.exists(JoinOrder::mayFail));
+  }
+
+  private static boolean mayFail(Expression node) {
+    if (node instanceof Cast cast && Cast.canUpCast(cast.child().dataType(), cast.dataType())) {
+      return false;
+    }
+    return !(node.references().isEmpty()
+        || node instanceof Attribute
+        || node instanceof BinaryComparison
+        || node instanceof And
+        || node instanceof Or
+        || node instanceof Not
+        || node instanceof In
+        || node instanceof InSet
+        || node instanceof IsNull
+        || node instanceof IsNotNull);
   }
 
   private JoinOrder completed(

@@ -78,6 +78,29 @@ class LocalOperatorsTest {
   }
 
   @Test
+  void evaluatesAFallibleJoinConditionOnlyAfterTheJoinsThatGuardIt() {
+    sql.run(
+        "CREATE TABLE setting (id INT PRIMARY KEY, kind INT, text STRING)",
+        "CREATE TABLE numeric_kind (kind INT)",
+        "CREATE TABLE item (id INT PRIMARY KEY)",
+        "INSERT INTO setting VALUES (1, 1, '5'), (2, 2, 'x')",
+        "INSERT INTO numeric_kind VALUES (1)",
+        "INSERT INTO item VALUES (5)");
+    for (String condition :
+        List.of(
+            "i.id = int(s.text)",
+            "i.id = s.id + 4 + (s.kind - 1) * 2147483647",
+            "i.id = 5 DIV (2 - s.kind)")) {
+      assertThat(
+              sql.rows(
+                  "SELECT i.id FROM setting s JOIN numeric_kind k ON k.kind = s.kind JOIN item i ON "
+                      + condition
+                      + " WHERE s.id IN (1, 2)"))
+          .containsExactly("5");
+    }
+  }
+
+  @Test
   void limitsTheDepthOfRecursion() {
     String query =
         "WITH RECURSIVE c(n) %s AS (SELECT 1 UNION ALL SELECT n + 1 FROM c WHERE n < %d) SELECT max(n) FROM c";
