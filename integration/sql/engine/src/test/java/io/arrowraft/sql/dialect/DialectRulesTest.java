@@ -52,6 +52,17 @@ class DialectRulesTest {
   }
 
   @Test
+  void distinguishesNamedClassesFromClassesThatStartWithAColon() {
+    try (TestSession sql = SqlFixture.session()) {
+      assertThat(sql.rows("SELECT '^' REGEXP '[:^]', 'a' REGEXP '[:^]', '[:' REGEXP '\\\\[[:,]'"))
+          .containsExactly("true|false|true");
+      for (String pattern : List.of("[:^alpha:]", "[[:^alpha:]]", "[[:word:]]", "[x[:word:]]")) {
+        sql.fails(SqlError.INVALID_ARGUMENT, "SELECT 'a' REGEXP '" + pattern + "'");
+      }
+    }
+  }
+
+  @Test
   void usesTheTimeZoneOfTheSession() {
     try (TestSession sql = SqlFixture.session()) {
       sql.run("SET time_zone = '+02:00'");

@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.unsafe.types.ByteArray;
 import org.apache.spark.unsafe.types.UTF8String;
@@ -21,6 +22,9 @@ public final class MysqlStrings {
       List.of(
           "Alnum", "Alpha", "Blank", "Cntrl", "Digit", "Graph", "Lower", "Print", "Punct", "Space",
           "Upper", "XDigit");
+
+  private static final Pattern NAMED_CLASS = Pattern.compile("\\[:[\\w<>= -]++:]");
+  private static final Pattern NEGATED_CLASS = Pattern.compile("\\[:\\^[\\w= -]++:]");
 
   private MysqlStrings() {}
 
@@ -200,15 +204,15 @@ public final class MysqlStrings {
     for (String name : POSIX_CLASSES) {
       regex = regex.replace("[:" + name.toLowerCase(Locale.ROOT) + ":]", "\\p{" + name + "}");
     }
-    if (regex.contains("[[:")) {
+    if (NEGATED_CLASS.matcher(regex).find() || (regex.contains("--[") && regex.contains("]]"))) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The regular expression '%s' negates or subtracts a class in ICU's syntax. Write [^[:alpha:]] or [a-z&&[^x]].",
+          excerpt(pattern));
+    }
+    if (NAMED_CLASS.matcher(regex).find()) {
       throw SqlError.INVALID_ARGUMENT.exception(
           "The regular expression '%s' has an unknown character class. For a word boundary, use"
               + " \\\\b.",
-          excerpt(pattern));
-    }
-    if (regex.contains("[:^") || (regex.contains("--[") && regex.contains("]]"))) {
-      throw SqlError.INVALID_ARGUMENT.exception(
-          "The regular expression '%s' negates or subtracts a class in ICU's syntax. Write [^[:alpha:]] or [a-z&&[^x]].",
           excerpt(pattern));
     }
     StringBuilder prefix = new StringBuilder("(?U)");
