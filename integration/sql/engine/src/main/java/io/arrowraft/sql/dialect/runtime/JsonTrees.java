@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -30,7 +31,7 @@ final class JsonTrees {
   static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   /** MySQL orders the members of an object by the length of their names, then by bytes. */
-  private static final Comparator<String> NAME_ORDER =
+  static final Comparator<String> NAME_ORDER =
       Comparator.comparing(
           UTF8String::fromString,
           Comparator.comparingInt(UTF8String::numBytes).thenComparing(UTF8String::binaryCompare));
@@ -79,6 +80,21 @@ final class JsonTrees {
 
   static VariantVal variant(JsonNode node) {
     return MysqlJson.parse(UTF8String.fromString(text(node)));
+  }
+
+  /** Copies parts of a document into an array, or the only part into a document of its own. */
+  static VariantVal copy(List<Variant> parts, boolean asArray) {
+    VariantBuilder builder = new VariantBuilder(true);
+    ArrayList<Integer> offsets = new ArrayList<>();
+    for (Variant part : parts) {
+      offsets.add(builder.getWritePos());
+      builder.appendVariant(part);
+    }
+    if (asArray) {
+      builder.finishWritingArray(0, offsets);
+    }
+    Variant result = builder.result();
+    return new VariantVal(result.getValue(), result.getMetadata());
   }
 
   static JsonNode tree(VariantVal value) {

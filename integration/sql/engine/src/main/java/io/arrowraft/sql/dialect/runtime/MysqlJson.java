@@ -10,9 +10,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.sql.error.SqlError;
 import java.io.IOException;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.types.variant.Variant;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.unsafe.types.VariantVal;
 
@@ -94,13 +96,12 @@ public final class MysqlJson {
   }
 
   public static VariantVal at(VariantVal document, UTF8String path) {
-    List<JsonNode> found = MysqlJsonPath.parseSingle(path).select(tree(document));
-    return found.isEmpty() ? null : variant(found.get(0));
+    List<Variant> found = MysqlJsonPath.parseSingle(path).select(document);
+    return found.isEmpty() ? null : JsonTrees.copy(found, false);
   }
 
   public static VariantVal extract(VariantVal document, ArrayData paths) {
-    JsonNode root = tree(document);
-    ArrayNode found = NODES.arrayNode();
+    List<Variant> found = new ArrayList<>();
     boolean several = paths.numElements() > 1;
     for (int i = 0; i < paths.numElements(); i++) {
       if (paths.isNullAt(i)) {
@@ -108,9 +109,9 @@ public final class MysqlJson {
       }
       MysqlJsonPath path = MysqlJsonPath.parse(paths.getUTF8String(i));
       several |= path.hasWildcard();
-      found.addAll(path.select(root));
+      found.addAll(path.select(document));
     }
-    return found.isEmpty() ? null : variant(several ? found : found.get(0));
+    return found.isEmpty() ? null : JsonTrees.copy(found, several);
   }
 
   public static Boolean containsPath(VariantVal document, UTF8String mode, ArrayData paths) {
@@ -119,11 +120,10 @@ public final class MysqlJson {
       throw SqlError.INVALID_ARGUMENT.exception(
           "The second argument of JSON_CONTAINS_PATH is '%s'. Use 'one' or 'all'.", mode);
     }
-    JsonNode root = tree(document);
     for (int i = 0; i < paths.numElements(); i++) {
       if (paths.isNullAt(i)) {
         return null;
-      } else if (MysqlJsonPath.parse(paths.getUTF8String(i)).select(root).isEmpty() == all) {
+      } else if (MysqlJsonPath.parse(paths.getUTF8String(i)).select(document).isEmpty() == all) {
         return !all;
       }
     }
@@ -246,14 +246,13 @@ public final class MysqlJson {
       if (path.steps().isEmpty()) {
         throw SqlError.INVALID_JSON_PATH.exception("JSON_REMOVE cannot remove the path '$'.");
       }
-      for (JsonNode parent : path.parent().select(root)) {
-        if (parent instanceof ObjectNode object
-            && path.last() instanceof MysqlJsonPath.Member member) {
-          object.remove(member.name());
-        } else if (parent instanceof ArrayNode array
-            && path.last() instanceof MysqlJsonPath.Element element) {
-          array.remove(element.in(array.size()));
-        }
+      JsonNode parent = path.parent().find(root);
+      if (parent instanceof ObjectNode object
+          && path.last() instanceof MysqlJsonPath.Member member) {
+        object.remove(member.name());
+      } else if (parent instanceof ArrayNode array
+          && path.last() instanceof MysqlJsonPath.Element element) {
+        array.remove(element.in(array.size()));
       }
     }
     return variant(root);

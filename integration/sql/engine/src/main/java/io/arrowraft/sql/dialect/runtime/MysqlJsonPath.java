@@ -5,9 +5,14 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.types.variant.Variant;
+import org.apache.spark.types.variant.VariantUtil;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.apache.spark.unsafe.types.VariantVal;
 
 /** A path such as {@code $.a."b c"[0][last].*[*]}. Ranges and {@code **} are not supported. */
 record MysqlJsonPath(List<Step> steps) {
@@ -113,25 +118,44 @@ record MysqlJsonPath(List<Step> steps) {
   }
 
   /** Returns the selected values, which are parts of the document and not copies. */
-  List<JsonNode> select(JsonNode document) {
-    List<JsonNode> nodes = List.of(document);
+  List<Variant> select(VariantVal document) {
+    List<Variant> values = List.of(new Variant(document.getValue(), document.getMetadata()));
     for (Step step : steps) {
-      nodes = nodes.stream().flatMap(node -> children(node, step)).toList();
+      values = values.stream().flatMap(value -> children(value, step)).toList();
     }
-    return nodes;
+    return values;
   }
 
-  private static Stream<JsonNode> children(JsonNode node, Step step) {
-    if (step instanceof Member member) {
-      return Stream.ofNullable(node.get(member.name()));
-    } else if (step instanceof Element element) {
+  private static Stream<Variant> children(Variant value, Step step) {
+    boolean isArray = value.getType() == VariantUtil.Type.ARRAY;
+    if (step instanceof Element element) {
       // Any other value counts as an array of itself.
-      return node.isArray()
-          ? Stream.ofNullable(node.get(element.in(node.size())))
-          : Stream.ofNullable(element.in(1) == 0 ? node : null);
-    } else if (((Wildcard) step).elements()) {
-      return node.isArray() ? node.valueStream() : Stream.empty();
+      return isArray
+          ? Stream.ofNullable(value.getElementAtIndex(element.in(value.arraySize())))
+          : Stream.ofNullable(element.in(1) == 0 ? value : null);
+    } else if (step instanceof Wildcard wildcard && wildcard.elements()) {
+      return IntStream.range(0, isArray ? value.arraySize() : 0).mapToObj(value::getElementAtIndex);
+    } else if (value.getType() != VariantUtil.Type.OBJECT) {
+      return Stream.empty();
+    } else if (step instanceof Member member) {
+      return Stream.ofNullable(value.getFieldByKey(member.name()));
     }
-    return JsonTrees.names(node).stream().map(node::get);
+    return IntStream.range(0, value.objectSize())
+        .mapToObj(value::getFieldAtIndex)
+        .sorted(Comparator.comparing(field -> field.key, JsonTrees.NAME_ORDER))
+        .map(field -> field.value);
+  }
+
+  /** Returns the node that a path without wildcards selects, or a missing node. */
+  JsonNode find(JsonNode document) {
+    JsonNode node = document;
+    for (Step step : steps) {
+      if (step instanceof Member member) {
+        node = node.path(member.name());
+      } else if (step instanceof Element element && (node.isArray() || element.in(1) != 0)) {
+        node = node.path(element.in(node.size()));
+      }
+    }
+    return node;
   }
 }
