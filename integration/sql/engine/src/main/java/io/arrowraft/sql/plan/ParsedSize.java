@@ -32,6 +32,9 @@ final class ParsedSize {
   private static final int DEPTH_MAX = 300;
   private static final long NODES_MAX = 2_000_000;
 
+  /** The cost of a reference to a {@code WITH} query. Inlining n references takes n² steps. */
+  private static final long REFERENCE_NODES = 1_000;
+
   /** An upper estimate of how often an operator or function repeats its operands. */
   private static final int COPIES = 3;
 
@@ -87,7 +90,8 @@ final class ParsedSize {
         commonTables.merge(table._1().toLowerCase(Locale.ROOT), of(table._2(), depth), Math::max);
       }
     } else if (node instanceof UnresolvedRelation relation) {
-      size = commonTables.getOrDefault(relation.tableName().toLowerCase(Locale.ROOT), 0L);
+      Long query = commonTables.get(relation.tableName().toLowerCase(Locale.ROOT));
+      size = query == null ? 0 : REFERENCE_NODES + query;
     } else if (node instanceof SubqueryExpression subquery) {
       size = of(subquery.plan(), depth);
     } else if (node instanceof LogicalPlan plan) {

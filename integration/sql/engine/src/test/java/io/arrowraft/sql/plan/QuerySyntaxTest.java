@@ -254,6 +254,7 @@ class QuerySyntaxTest {
             "SELECT " + "NOT ".repeat(20_000) + "true",
             "SELECT " + "CASE ".repeat(40) + "1" + " WHEN 1 THEN 1 WHEN 2 THEN 2 END".repeat(40),
             "SELECT " + "nullif(".repeat(40) + "1" + ", 2)".repeat(40),
+            doubling.substring(0, doubling.indexOf(", c14")) + " SELECT * FROM c13",
             doubling + " SELECT * FROM c39")) {
       assertThat(mysql.outcome(query)).contains("too complex");
     }
