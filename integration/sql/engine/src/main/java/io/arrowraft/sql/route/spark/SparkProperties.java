@@ -42,6 +42,8 @@ final class SparkProperties {
     all.put("spark.sql.warehouse.dir", scratch.resolve("warehouse").toUri().toString());
     all.put("spark.sql.artifact.isolation.enabled", "false");
     all.put("spark.scheduler.mode", "FAIR");
+    // A buffer whose first page reaches its spill threshold would write a file for each row.
+    all.put("spark.buffer.pageSize", "4m");
     long partitionBytes =
         Math.min(PARTITION_BYTES_MAX, settings.get(SqlSettings.STATEMENT_MEMORY) / 16);
     all.put("spark.sql.adaptive.advisoryPartitionSizeInBytes", Long.toString(partitionBytes));
