@@ -10,6 +10,8 @@ import org.apache.spark.sql.catalyst.expressions.BoundReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.codegen.CodegenContext;
+import org.apache.spark.sql.catalyst.expressions.codegen.ExprCode;
 import org.apache.spark.sql.catalyst.trees.CurrentOrigin;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
@@ -23,6 +25,7 @@ public final class BoundedCall extends LimitedExpression {
 
   private transient Expression[] arguments;
   private transient boolean matchesPattern;
+  private transient boolean mayBeLong;
   private transient double growth;
 
   /** The call, reading its arguments from a row. */
@@ -32,20 +35,61 @@ public final class BoundedCall extends LimitedExpression {
     super(call);
   }
 
-  @Override
-  public Object eval(InternalRow input) {
+  private void prepare() {
     if (arguments == null) {
       matchesPattern = PatternFunctions.implement(inner());
+      mayBeLong = CallDurations.mayBeLong(inner());
       growth = ResultSizes.growth(inner());
       arguments = list(children()).toArray(Expression[]::new);
     }
-    ValueBudget.Share share = begin();
+  }
+
+  @Override
+  public Object eval(InternalRow input) {
+    prepare();
     Object[] values = new Object[arguments.length];
     for (int i = 0; i < values.length; i++) {
       values[i] = arguments[i].eval(input);
       if (values[i] == null && (matchesPattern || nullIntolerant())) {
         return null;
       }
+    }
+    return call(values);
+  }
+
+  /** Generates the code of the arguments, so that the operator stays in its generated stage. */
+  @Override
+  public ExprCode doGenCode(CodegenContext context, ExprCode result) {
+    prepare();
+    String values = context.freshName("arguments");
+    StringBuilder code =
+        new StringBuilder("Object[] %s = new Object[%d];\n".formatted(values, arguments.length));
+    String onNull = matchesPattern || nullIntolerant() ? values + " = null;" : "";
+    for (int i = 0; i < arguments.length; i++) {
+      ExprCode argument = arguments[i].genCode(context);
+      code.append(
+          """
+          if (%1$s != null) {
+            %2$s
+            if (%3$s) { %4$s } else { %1$s[%5$d] = %6$s; }
+          }
+          """
+              .formatted(values, argument.code(), argument.isNull(), onNull, i, argument.value()));
+    }
+    String call = context.addReferenceObj("call", this, null);
+    return generated(
+        context,
+        result,
+        code.toString(),
+        "%1$s == null ? null : %2$s.call(%1$s)".formatted(values, call));
+  }
+
+  /** Calls the function. Generated code also uses this method. */
+  public Object call(Object[] values) {
+    prepare();
+    ValueBudget.Share share = begin();
+    if (mayBeLong) {
+      CallDurations.check(inner(), values);
     }
     share.set(growth * share.budget().sizeOf(values) + ResultSizes.repeated(inner(), values));
     if (!matchesPattern) {

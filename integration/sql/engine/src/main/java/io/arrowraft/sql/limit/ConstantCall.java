@@ -24,7 +24,7 @@ import scala.collection.immutable.Seq;
  * {@code LIMIT} and constant arguments. The call is its child, so the analyzer resolves it as
  * usual.
  */
-public final class ConstantCall extends LimitedExpression {
+public final class ConstantCall extends LimitedExpression.Interpreted {
   private static final long serialVersionUID = 1;
 
   /** Ten registers share two attributes, in each copy of the plan. */
@@ -86,6 +86,7 @@ public final class ConstantCall extends LimitedExpression {
             || node instanceof RuntimeReplaceable
             || node instanceof RoundBase
             || PatternFunctions.implement(node)
+            || CallDurations.mayBeLong(node)
             || ValueSizes.isVariable(node.dataType()));
   }
 

@@ -154,6 +154,7 @@ public final class ExpressionLimits {
     // A condition keeps no value.
     wrapsAll = everywhere && !(node instanceof Filter || node instanceof Join);
     LogicalPlan limited = nameRepeatedColumns(node).mapExpressions(root -> kept(limit(root)));
+    limited = MeteredAggregate.hideSortOrders(limited);
     if (node instanceof Union) {
       List<Attribute> output = list(node.output());
       for (LogicalPlan child : list(node.children())) {
@@ -200,6 +201,7 @@ public final class ExpressionLimits {
   }
 
   private Expression limit(Expression given) {
+    constantBytes += ResultSizes.ofConstants(given);
     if (given instanceof ConstantCall call) {
       return limit(call.inner());
     } else if (given instanceof TypeOf) {
@@ -215,11 +217,13 @@ public final class ExpressionLimits {
     } else if (given.children().isEmpty() || given instanceof PlanExpression) {
       return given;
     }
-    constantBytes += ResultSizes.ofConstants(given);
     List<Expression> children = new ArrayList<>(list(given.children()));
     // The definitions of With follow their uses.
     for (int i = children.size() - 1; i >= 0; i--) {
       Expression child = operand(given, limit(children.get(i)));
+      if (given instanceof Generator && ValueSizes.isVariable(child.dataType())) {
+        child = generated(child, ResultSizes.copies(given, i));
+      }
       children.set(i, isScalar(given) ? child : kept(child));
     }
     Expression node = given.withNewChildren(seq(children));
@@ -254,14 +258,25 @@ public final class ExpressionLimits {
               || parent instanceof TransformValues
               || parent instanceof MapZipWith;
       return new LambdaFunction(
-          new MeteredValue(lambda.function(), collects), lambda.arguments(), lambda.hidden());
+          new InterpretedValue(lambda.function(), collects), lambda.arguments(), lambda.hidden());
     }
-    return (parent instanceof Alias || parent instanceof Generator)
+    return parent instanceof Alias
             && child instanceof Attribute column
             && ValueSizes.isVariable(column.dataType())
             && copies.merge(origin(column), 1, Integer::sum) > COPIES_MAX
-        ? new MeteredValue(column, false)
+        ? new MeteredValue(column, 1)
         : child;
+  }
+
+  /** Counts or wraps an argument that a generator copies into its rows. */
+  private Expression generated(Expression argument, int times) {
+    if (wrapsAll || times > 1 || weight(argument) == UNKNOWN) {
+      return argument instanceof LimitedExpression && times == 1
+          ? argument
+          : new MeteredValue(argument, times);
+    }
+    total += weights.containsKey(argument) ? 0 : weight(argument);
+    return argument;
   }
 
   private ExprId origin(Attribute column) {
@@ -274,10 +289,13 @@ public final class ExpressionLimits {
     if (node instanceof HigherOrderFunction
         || (node instanceof TryEval && node.exists(part -> part instanceof LimitedExpression))) {
       unknownSizes |= variable;
-      return new MeteredValue(node, false);
+      return new InterpretedValue(node, false);
     } else if (PatternFunctions.implement(node)) {
       unknownSizes |= variable;
       return weight < UNKNOWN && LikeRules.isHarmless(node) ? node : new BoundedCall(node);
+    } else if (CallDurations.mayBeLong(node, i -> UNIT_BYTES * weight(children.get(i)))) {
+      unknownSizes |= variable;
+      return new BoundedCall(node);
     } else if (!variable) {
       // Such a method may parse a document, although its result is small.
       return node instanceof StaticInvoke && weight == UNKNOWN ? new BoundedCall(node) : node;
@@ -287,7 +305,7 @@ public final class ExpressionLimits {
     }
     unknownSizes = true;
     return ResultSizes.selects(node) || node instanceof Nondeterministic
-        ? new MeteredValue(node, false)
+        ? new MeteredValue(node, 1)
         : new BoundedCall(node);
   }
 

@@ -6,16 +6,18 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.codegen.CodeBlock;
+import org.apache.spark.sql.catalyst.expressions.codegen.CodeGenerator;
 import org.apache.spark.sql.catalyst.expressions.codegen.CodegenContext;
 import org.apache.spark.sql.catalyst.expressions.codegen.CodegenFallback;
 import org.apache.spark.sql.catalyst.expressions.codegen.ExprCode;
+import org.apache.spark.sql.catalyst.expressions.codegen.FalseLiteral$;
 import org.apache.spark.sql.types.DataType;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 
 /** Evaluates another expression within a {@link ValueBudget}, and is displayed as that one. */
-public abstract class LimitedExpression extends Expression
-    implements CodegenFallback, Serializable {
+public abstract class LimitedExpression extends Expression implements Serializable {
   private static final long serialVersionUID = 1;
 
   @SuppressWarnings("serial") // Spark's expressions are serializable.
@@ -63,9 +65,32 @@ public abstract class LimitedExpression extends Expression
     return seq(List.of(inner));
   }
 
-  @Override
-  public final ExprCode doGenCode(CodegenContext context, ExprCode code) {
-    return CodegenFallback.super.doGenCode(context, code);
+  /** Returns the generated code that takes this expression's result from an {@code Object}. */
+  final ExprCode generated(CodegenContext context, ExprCode result, String code, String object) {
+    String boxed = context.freshName("boxed");
+    String text =
+        """
+        %1$s
+        Object %2$s = %3$s;
+        boolean %4$s = %2$s == null;
+        %5$s %6$s = %7$s;
+        if (!%4$s) {
+          %6$s = (%8$s) %2$s;
+        }
+        """
+            .formatted(
+                code,
+                boxed,
+                object,
+                result.isNull(),
+                CodeGenerator.javaType(dataType()),
+                result.value(),
+                CodeGenerator.defaultValue(dataType(), false),
+                CodeGenerator.boxedType(dataType()));
+    return new ExprCode(
+        new CodeBlock(seq(List.of(text)), seq(List.of())),
+        nullable() ? result.isNull() : FalseLiteral$.MODULE$,
+        result.value());
   }
 
   @Override
@@ -136,5 +161,21 @@ public abstract class LimitedExpression extends Expression
   @Override
   public final String toString() {
     return inner.toString();
+  }
+
+  /**
+   * An expression without generated code. Spark then runs its operator outside a generated stage.
+   */
+  public abstract static class Interpreted extends LimitedExpression implements CodegenFallback {
+    private static final long serialVersionUID = 1;
+
+    Interpreted(Expression inner) {
+      super(inner);
+    }
+
+    @Override
+    public final ExprCode doGenCode(CodegenContext context, ExprCode code) {
+      return CodegenFallback.super.doGenCode(context, code);
+    }
   }
 }

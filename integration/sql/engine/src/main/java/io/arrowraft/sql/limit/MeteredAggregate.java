@@ -1,14 +1,23 @@
 package io.arrowraft.sql.limit;
 
+import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.SortOrder;
+import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Collect;
 import org.apache.spark.sql.catalyst.expressions.aggregate.ImperativeAggregate;
+import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.catalyst.expressions.aggregate.TypedAggregateWithHashMapAsBuffer;
 import org.apache.spark.sql.catalyst.expressions.aggregate.TypedImperativeAggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.types.DataType;
@@ -28,6 +37,10 @@ public final class MeteredAggregate extends TypedImperativeAggregate<MeteredAggr
   @SuppressWarnings("serial") // Spark's functions are serializable.
   private final TypedImperativeAggregate<Object> function;
 
+  /** The function's children, with each sort order replaced by its key. */
+  @SuppressWarnings("serial") // Spark's sequences are serializable.
+  private final Seq<Expression> arguments;
+
   /** The state of one group. Spark serializes or evaluates it before it discards it. */
   public static final class Buffer {
     private Object values;
@@ -42,6 +55,11 @@ public final class MeteredAggregate extends TypedImperativeAggregate<MeteredAggr
   @SuppressWarnings("unchecked") // The buffer is only passed back to the function.
   private MeteredAggregate(Expression function) {
     this.function = (TypedImperativeAggregate<Object>) function;
+    this.arguments =
+        seq(
+            list(function.children()).stream()
+                .map(child -> child instanceof SortOrder order ? order.child() : child)
+                .toList());
   }
 
   /** Returns a rule that wraps the functions of an optimized plan. */
@@ -51,6 +69,28 @@ public final class MeteredAggregate extends TypedImperativeAggregate<MeteredAggr
             node instanceof Collect || node instanceof TypedAggregateWithHashMapAsBuffer
                 ? new MeteredAggregate(node)
                 : node);
+  }
+
+  /**
+   * Wraps the ordered functions of an aggregation with {@code DISTINCT}, before it is optimized.
+   * Catalyst's rewrite of such an aggregation would take a sort order for a value.
+   */
+  static LogicalPlan hideSortOrders(LogicalPlan node) {
+    boolean distinct =
+        node instanceof Aggregate
+            && node.expressions()
+                .exists(
+                    item ->
+                        item.exists(
+                            part -> part instanceof AggregateExpression call && call.isDistinct()));
+    return distinct
+        ? node.transformExpressionsUp(
+            everywhere(
+                part ->
+                    part instanceof ListAgg list && list.orderingFilled()
+                        ? new MeteredAggregate(list)
+                        : part))
+        : node;
   }
 
   @Override
@@ -67,9 +107,7 @@ public final class MeteredAggregate extends TypedImperativeAggregate<MeteredAggr
     if (buffer.size() > before) {
       var arguments = children().iterator();
       while (arguments.hasNext()) {
-        Expression argument = arguments.next();
-        argument = argument instanceof SortOrder order ? order.child() : argument;
-        buffer.bytes += Long.BYTES + ValueSizes.of(argument.eval(input));
+        buffer.bytes += Long.BYTES + ValueSizes.of(arguments.next().eval(input));
       }
     }
     return charge(buffer, buffer.bytes);
@@ -146,12 +184,21 @@ public final class MeteredAggregate extends TypedImperativeAggregate<MeteredAggr
 
   @Override
   public Seq<Expression> children() {
-    return function.children();
+    return arguments;
   }
 
   @Override
   public Expression withNewChildrenInternal(IndexedSeq<Expression> children) {
-    return new MeteredAggregate(function.withNewChildrenInternal(children));
+    List<Expression> replaced = new ArrayList<>(list(children));
+    for (int i = 0; i < replaced.size(); i++) {
+      if (function.children().apply(i) instanceof SortOrder order) {
+        replaced.set(
+            i,
+            new SortOrder(
+                replaced.get(i), order.direction(), order.nullOrdering(), seq(List.of())));
+      }
+    }
+    return new MeteredAggregate(function.withNewChildrenInternal(seq(replaced).toIndexedSeq()));
   }
 
   @Override

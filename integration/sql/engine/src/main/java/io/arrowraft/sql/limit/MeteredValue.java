@@ -1,64 +1,53 @@
 package io.arrowraft.sql.limit;
 
-import io.arrowraft.sql.error.SqlException;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.HigherOrderFunction;
-import org.apache.spark.sql.catalyst.expressions.TryEval;
+import org.apache.spark.sql.catalyst.expressions.codegen.CodegenContext;
+import org.apache.spark.sql.catalyst.expressions.codegen.ExprCode;
 import scala.collection.immutable.IndexedSeq;
 
 /**
  * Charges the value of its child after it is computed. That suffices for a child that selects or
- * groups existing values, and for a higher-order function, whose elements are charged one by one.
+ * groups existing values.
  */
 public final class MeteredValue extends LimitedExpression {
   private static final long serialVersionUID = 1;
 
-  private final boolean element;
+  private final int copies;
 
   /**
-   * @param element whether the child is the body of a lambda function whose results are collected
+   * @param copies how many copies of the value its consumer can create
    */
-  MeteredValue(Expression child, boolean element) {
+  MeteredValue(Expression child, int copies) {
     super(child);
-    this.element = element;
+    this.copies = copies;
   }
 
   @Override
   public Object eval(InternalRow input) {
-    ValueBudget.Share share = begin();
-    if (element) {
-      Object value = inner().eval(input);
-      share.budget().collect(value);
-      return value;
-    }
-    return share.hold(
-        inner() instanceof HigherOrderFunction
-            ? share.budget().collecting(() -> inner().eval(input))
-            : inner() instanceof TryEval attempt
-                ? orNull(attempt.child(), input)
-                : inner().eval(input));
+    return hold(inner().eval(input));
   }
 
-  /** Spark's {@code try_} functions would also turn an exceeded limit into NULL. */
-  private static Object orNull(Expression value, InternalRow input) {
-    try {
-      return value.eval(input);
-    } catch (SqlException ofServer) {
-      throw ofServer;
-    } catch (Exception invalidInput) {
-      return null;
-    }
-  }
-
-  /** A constant element is computed once, but collected many times. */
   @Override
-  public boolean foldable() {
-    return !element && super.foldable();
+  public ExprCode doGenCode(CodegenContext context, ExprCode result) {
+    ExprCode child = inner().genCode(context);
+    String meter = context.addReferenceObj("meter", this, null);
+    return generated(
+        context,
+        result,
+        child.code().toString(),
+        "%s.hold(%s ? null : (Object) %s)".formatted(meter, child.isNull(), child.value()));
+  }
+
+  /** Charges and returns a value. Generated code also uses this method. */
+  public Object hold(Object value) {
+    ValueBudget.Share share = begin();
+    share.set((double) copies * share.budget().sizeOf(value));
+    return value;
   }
 
   @Override
   LimitedExpression with(IndexedSeq<Expression> children) {
-    return new MeteredValue(children.head(), element);
+    return new MeteredValue(children.head(), copies);
   }
 }

@@ -7,8 +7,11 @@ import static java.util.concurrent.TimeUnit.DAYS;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.ArrayInsert;
 import org.apache.spark.sql.catalyst.expressions.ArrayJoin;
 import org.apache.spark.sql.catalyst.expressions.ArrayRepeat;
@@ -21,6 +24,7 @@ import org.apache.spark.sql.catalyst.expressions.ConditionalExpression;
 import org.apache.spark.sql.catalyst.expressions.CreateArray;
 import org.apache.spark.sql.catalyst.expressions.CreateMap;
 import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
+import org.apache.spark.sql.catalyst.expressions.CsvToStructs;
 import org.apache.spark.sql.catalyst.expressions.DateFormatClass;
 import org.apache.spark.sql.catalyst.expressions.ElementAt;
 import org.apache.spark.sql.catalyst.expressions.Elt;
@@ -29,6 +33,7 @@ import org.apache.spark.sql.catalyst.expressions.ExtractValue;
 import org.apache.spark.sql.catalyst.expressions.FormatNumber;
 import org.apache.spark.sql.catalyst.expressions.FormatString;
 import org.apache.spark.sql.catalyst.expressions.Greatest;
+import org.apache.spark.sql.catalyst.expressions.JsonTuple;
 import org.apache.spark.sql.catalyst.expressions.Least;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -38,6 +43,7 @@ import org.apache.spark.sql.catalyst.expressions.MultiLikeBase;
 import org.apache.spark.sql.catalyst.expressions.Overlay;
 import org.apache.spark.sql.catalyst.expressions.RandStr;
 import org.apache.spark.sql.catalyst.expressions.RoundBase;
+import org.apache.spark.sql.catalyst.expressions.SchemaOfCsv;
 import org.apache.spark.sql.catalyst.expressions.Sequence;
 import org.apache.spark.sql.catalyst.expressions.Sha1;
 import org.apache.spark.sql.catalyst.expressions.Sha2;
@@ -69,6 +75,7 @@ import org.apache.spark.sql.types.VariantType;
 import org.apache.spark.sql.types.YearMonthIntervalType;
 import org.apache.spark.unsafe.types.CalendarInterval;
 import org.apache.spark.unsafe.types.UTF8String;
+import scala.collection.immutable.Map;
 
 /**
  * Estimates the bytes that a call allocates, before it runs: a multiple of its arguments, plus what
@@ -90,6 +97,9 @@ public final class ResultSizes {
   /** The start of a conversion of {@code format_string}, with its width and precision. */
   private static final Pattern CONVERSION =
       Pattern.compile("%(?:\\d++\\$)?+[-#+ 0,(<]*+(\\d*+)\\.?+(\\d*+)");
+
+  private static final Set<String> CSV_SIZES =
+      Set.of("maxcolumns", "maxcharspercolumn", "inputbuffersize");
 
   private ResultSizes() {}
 
@@ -146,6 +156,9 @@ public final class ResultSizes {
       return 1;
     } else if (PatternFunctions.implement(call)) {
       return ENCODED;
+    } else if (isVariant(call) && List.of("parse", "extract", "at").contains(method(call))) {
+      // These build no tree.
+      return ENCODED;
     }
     List<Expression> arguments = list(call.children());
     boolean fromNested = arguments.stream().anyMatch(each -> isNested(each.dataType()));
@@ -162,6 +175,11 @@ public final class ResultSizes {
     return isVariant(call) || arguments.stream().anyMatch(ResultSizes::isVariant)
         ? Math.max(PARSED, arguments.size())
         : ENCODED;
+  }
+
+  /** Returns the name of the method that implements one of MySQL's functions, or "". */
+  static String method(Expression call) {
+    return call instanceof StaticInvoke invoke ? invoke.functionName() : "";
   }
 
   private static boolean isVariant(Expression value) {
@@ -182,7 +200,7 @@ public final class ResultSizes {
 
   /** Returns the bytes that a call creates by repeating an argument. Any argument may be null. */
   static double repeated(Expression call, Object[] arguments) {
-    String method = call instanceof StaticInvoke invoke ? invoke.functionName() : "";
+    String method = method(call);
     if (call instanceof StringRepeat || method.equals("repeat")) {
       return bytes(arguments[0]) * number(arguments[1]);
     } else if (call instanceof StringSpace) {
@@ -192,6 +210,10 @@ public final class ResultSizes {
       return number(arguments[1]) * (wide ? 4 : 1);
     } else if (method.equals("resize")) {
       return number(arguments[1]);
+    } else if (method.equals("parse") && arguments[0] instanceof UTF8String document) {
+      return ELEMENT_BYTES * separators(document);
+    } else if (method.equals("extract") && isVariant(call)) {
+      return ENCODED * ValueSizes.of(arguments[0]) * count(arguments[1]);
     } else if (call instanceof FormatNumber) {
       return arguments[1] instanceof Number ? PARSED * number(arguments[1]) : 0;
     } else if (call instanceof FormatString) {
@@ -216,6 +238,17 @@ public final class ResultSizes {
     return 0;
   }
 
+  /** Returns how many copies of its argument at a position one row of a generator can contain. */
+  static int copies(Expression generator, int position) {
+    if (!(generator instanceof JsonTuple) || position > 0) {
+      return 1;
+    }
+    // Fields with different names do not overlap.
+    List<Expression> fields = list(generator.children()).stream().skip(1).toList();
+    long different = fields.stream().filter(Literal.class::isInstance).distinct().count();
+    return fields.size() - (int) Math.max(0, different - 1);
+  }
+
   /**
    * Returns the bytes that an expression allocates because of a constant argument, for those that
    * {@link BoundedCall} does not evaluate. Returns zero for any other expression.
@@ -228,6 +261,10 @@ public final class ResultSizes {
       return PARSED * PARSED * constant(round.right());
     } else if (node instanceof Stack stack) {
       return constant(stack.children().head()) * ELEMENT_BYTES * (1 + stack.elementSchema().size());
+    } else if (node instanceof CsvToStructs csv) {
+      return csvBuffers(csv.options());
+    } else if (node instanceof SchemaOfCsv csv) {
+      return csvBuffers(csv.options());
     } else if (node instanceof CountMinSketchAgg sketch) {
       double depth = -Math.log1p(-constant(sketch.confidenceExpression())) / Math.log(2);
       return Long.BYTES * Math.ceil(depth) * 2 / constant(sketch.epsExpression());
@@ -235,10 +272,27 @@ public final class ResultSizes {
     return 0;
   }
 
+  /** The parser allocates its buffers in advance. Spark rejects an option that is not a number. */
+  private static double csvBuffers(Map<String, String> options) {
+    return list(options.toSeq()).stream()
+        .filter(option -> CSV_SIZES.contains(option._1().toLowerCase(Locale.ROOT)))
+        .filter(option -> option._2() != null && option._2().matches("\\+?\\p{Nd}++"))
+        .mapToDouble(option -> 2.0 * Long.BYTES * Integer.parseInt(option._2()))
+        .sum();
+  }
+
   private static double constant(Expression value) {
     return ExpressionLimits.applyEverywhere(value).eval(null) instanceof Number number
         ? Math.abs(number.doubleValue())
         : 0;
+  }
+
+  /** Returns about how many names and values a JSON text has. */
+  private static double separators(UTF8String document) {
+    return (double)
+        IntStream.range(0, document.numBytes())
+            .filter(i -> document.getByte(i) == ',' || document.getByte(i) == ':')
+            .count();
   }
 
   private static double formatted(Object[] arguments) {
@@ -286,7 +340,7 @@ public final class ResultSizes {
     return value instanceof UTF8String text ? text.numBytes() : 0;
   }
 
-  private static double count(Object value) {
+  static double count(Object value) {
     return value instanceof ArrayData array ? array.numElements() : 1;
   }
 

@@ -48,6 +48,9 @@ public final class ValueBudget implements AutoCloseable {
   /** The part of {@link #used} that running higher-order functions have collected. */
   private long collected;
 
+  /** The part of {@link #used} that outlives this budget. */
+  private long retained;
+
   private int higherOrderDepth;
 
   private ValueBudget(StatementContext statement, TaskContext task, boolean planning) {
@@ -180,6 +183,12 @@ public final class ValueBudget implements AutoCloseable {
     collected += bytes;
   }
 
+  /** Charges bytes that remain reserved until the statement ends. */
+  void retain(long bytes, String function) {
+    charge((double) bytes, function);
+    retained += bytes;
+  }
+
   Share newShare(String function) {
     Share share = new Share(this, function);
     shares.add(share);
@@ -189,7 +198,7 @@ public final class ValueBudget implements AutoCloseable {
   @Override
   public void close() {
     if (statement != null) {
-      statement.release(reserved);
+      statement.release(Math.max(0, reserved - COPIES * retained));
     }
     statement = null;
     shares.forEach(share -> share.patterns = null);

@@ -9,7 +9,8 @@
  *       MeteredValue}. Before that, {@code LimitedParser} and {@code ConstantCall} cover the parser
  *       and the analyzer.
  *   <li>The wrappers charge values to a {@code ValueBudget}, with the estimates of {@code
- *       ResultSizes} and {@code ValueSizes}.
+ *       ResultSizes} and {@code ValueSizes}. {@code CallDurations} limits the time of one call, and
+ *       {@code BroadcastMeter} the rows that Spark collects.
  *   <li>{@code PatternFunctions} replaces Spark's functions with patterns, using {@code
  *       LinearPattern} and {@code LikePattern}.
  * </ol>

@@ -6,6 +6,7 @@ import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.extensions.FinalRules;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.limit.ExpressionLimits;
 import io.arrowraft.sql.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.limit.LikeRules;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.ExperimentalMethods;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
@@ -39,7 +41,10 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Offset;
 import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.Range;
 import org.apache.spark.sql.catalyst.plans.logical.RebalancePartitions;
+import org.apache.spark.sql.catalyst.plans.logical.Repartition;
+import org.apache.spark.sql.catalyst.plans.logical.RepartitionByExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.plans.logical.WithCTE;
@@ -64,7 +69,6 @@ final class SparkRoute implements AutoCloseable {
   private static final Map<String, String> FOR_LARGE_VALUES =
       Map.of(
           "spark.sql.autoBroadcastJoinThreshold", "-1",
-          "spark.sql.adaptive.autoBroadcastJoinThreshold", "10MB",
           "spark.sql.execution.topKSortFallbackThreshold", "1",
           "spark.sql.windowExec.buffer.spill.size.threshold", "16MB",
           "spark.sql.sortMergeJoinExec.buffer.spill.size.threshold", "16MB",
@@ -118,6 +122,13 @@ final class SparkRoute implements AutoCloseable {
         List.of(root.sparkContext(), zone, largeValues),
         absent -> {
           SparkSession session = newSession(root, zone);
+          // A broadcast counts toward the statement's memory, in which small rows grow severalfold.
+          long broadcastBytes =
+              Math.min(
+                  session.sessionState().conf().autoBroadcastJoinThreshold(),
+                  engine.settings().get(SqlSettings.STATEMENT_MEMORY) / 32);
+          session.conf().set("spark.sql.autoBroadcastJoinThreshold", broadcastBytes);
+          session.conf().set("spark.sql.adaptive.autoBroadcastJoinThreshold", broadcastBytes);
           if (largeValues) {
             FOR_LARGE_VALUES.forEach(session.conf()::set);
           }
@@ -140,12 +151,26 @@ final class SparkRoute implements AutoCloseable {
   }
 
   private static QueryExecution query(SparkSession session, LogicalPlan plan) {
-    LogicalPlan bound = plan;
+    LogicalPlan bound =
+        plan.transformUpWithSubqueries(Trees.everywhere(SparkRoute::withoutPartitionCount));
     if (hasArbitraryPartitions(bound)) {
       bound = new RebalancePartitions(Trees.seq(List.of()), bound, Option.empty(), Option.empty());
     }
     bound.setAnalyzed();
     return session.sessionState().executePlan(bound, CommandExecutionMode.SKIP());
+  }
+
+  /** Each partition occupies the server's heap, so a query may not choose their number. */
+  private static LogicalPlan withoutPartitionCount(LogicalPlan node) {
+    if (node instanceof RepartitionByExpression
+        || node instanceof RebalancePartitions
+        || node instanceof Range) {
+      UnaryOperator<Object> none = old -> Option.empty();
+      return Trees.copy(
+          node,
+          Map.of("optNumPartitions", none, "optAdvisoryPartitionSize", none, "numSlices", none));
+    }
+    return node instanceof Repartition hint ? hint.child() : node;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.limit;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,6 +172,16 @@ final class ExpressionLimitsTest {
   }
 
   @Test
+  void extractsFromADocumentOfATenthOfTheLimit() {
+    String query =
+        "SELECT json_unquote(json_extract(concat('[', repeat('{\"id\": 12345, \"name\": \"abcdef\"},', 3000 + id), '1]'), %s)) FROM range(1)";
+    try (TestSession mysql = session(Dialect.MYSQL)) {
+      assertThat(mysql.rows(query.formatted("'$[7].name'"))).containsExactly("abcdef");
+      assertStoppedEarly(mysql, query.formatted("'$'" + ", '$'".repeat(2000)));
+    }
+  }
+
+  @Test
   void addsUpTheValuesOfAStatement() {
     String source = " FROM (SELECT repeat('x', 100000 + id) AS a FROM range(1) LIMIT 1)";
     for (String item : List.of("a", "a AS b", "upper(a)", "if(rand() < 2, a, '')")) {
@@ -187,8 +199,26 @@ final class ExpressionLimitsTest {
     assertStoppedEarly(sql, "VALUES (round(1, 200000000))");
     assertStoppedEarly(sql, "SELECT randstr(200000000)");
     assertStoppedEarly(sql, "SELECT count_min_sketch(a, 1e-7d, 0.9d, 1) FROM t");
+    for (String option : List.of("maxColumns", "MAXCHARSPERCOLUMN", "inputBufferSize")) {
+      String options = "map('" + option + "', '200000000')";
+      assertStoppedEarly(sql, "SELECT from_csv(a, 'c INT', " + options + ") FROM t");
+      assertStoppedEarly(sql, "SELECT schema_of_csv('1', " + options + ")");
+    }
     sql.run("SET @a = repeat('x', 60000)");
     sql.fails(SqlError.MEMORY_LIMIT, "SELECT @a" + ", @a".repeat(100));
+  }
+
+  @Test
+  void chargesTheCopiesThatGeneratorsCreate() {
+    sql.run(
+        "CREATE TABLE t (a STRING)",
+        "INSERT INTO t VALUES (concat('{\"k\": \"', repeat('x', 100000), '\"}'))");
+    assertStoppedEarly(sql, "SELECT json_tuple(a" + ", 'k'".repeat(50) + ") FROM t");
+    assertStoppedEarly(sql, "SELECT json_tuple(a" + ", substr(a, 3, 1)".repeat(20) + ") FROM t");
+    assertStoppedEarly(sql, "SELECT * FROM t" + " LATERAL VIEW stack(1, a) v".repeat(40));
+    String names = IntStream.range(0, 50).mapToObj(i -> ", 'n" + i + "'").collect(joining());
+    assertThat(sql.rows("SELECT length(c0) FROM t, LATERAL json_tuple(a, 'k'" + names + ")"))
+        .containsExactly("100000");
   }
 
   @Test

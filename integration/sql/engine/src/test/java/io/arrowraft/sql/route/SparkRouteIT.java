@@ -380,6 +380,59 @@ class SparkRouteIT {
   }
 
   @Test
+  void broadcastsCountTowardTheMemoryOfTheirStatement() {
+    try (TestSession sql = SqlFixture.session(engine, Dialect.SPARK, namespace)) {
+      sql.run("SET arrowraft_route = 'spark'");
+      String hinted =
+          "SELECT /*+ BROADCAST(b) */ count(*) FROM range(9) a JOIN range(%d) b USING (id)";
+      assertThat(sql.rows(hinted.formatted(5))).containsExactly("5");
+      for (String query :
+          List.of(
+              hinted.formatted(100_000),
+              "SELECT count(*) FROM range(30000) a LEFT JOIN range(30000) b ON a.id < b.id - 29990")) {
+        sql.fails(SqlError.MEMORY_LIMIT, query);
+      }
+    }
+  }
+
+  @Test
+  void queryCannotChooseTheNumberOfPartitions() {
+    session.run("SET arrowraft_route = 'spark'");
+    for (String hint :
+        List.of("REPARTITION(77777)", "REPARTITION(77777, id)", "REBALANCE(77777)")) {
+      assertThat(session.rows("EXPLAIN SELECT /*+ " + hint + " */ id FROM range(0, 9, 1, 77777)"))
+          .noneMatch(line -> line.matches(".*[^#]77777.*"));
+    }
+  }
+
+  @Test
+  void limitedCallsStayInGeneratedStages() {
+    session.run("SET arrowraft_route = 'spark'");
+    // Without a shuffle, the plan is not adaptive, and shows its stages.
+    String query =
+        "SELECT concat_ws('-', id, NULL), if(id > 0, lpad(id, 3, '0'), NULL) FROM range(3) WHERE concat(id, 'ab') LIKE '%a%b%' AND id <> 1 LIMIT 5";
+    assertThat(session.rows("EXPLAIN " + query))
+        .filteredOn(line -> line.contains("Project") || line.contains("Filter"))
+        .hasSize(2)
+        .allMatch(line -> line.contains("*(1)"));
+    assertThat(session.rows(query)).containsExactly("0|NULL", "2|002");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "coprocessor", "spark"})
+  void combinesOrderedAndDistinctAggregates(String route) {
+    session.run("SET arrowraft_route = '" + route + "'");
+    assertThat(
+            session.rows(
+                "SELECT group_concat(DISTINCT kind ORDER BY kind DESC), count(DISTINCT id), group_concat(kind ORDER BY id DESC) FROM events WHERE id IN (1, 2, 11)"))
+        .containsExactly("2,1|3|1,2,1");
+    assertThat(
+            session.rows(
+                "SELECT group_concat(DISTINCT kind ORDER BY kind DESC) FROM events WHERE id IN (1, 2, 11)"))
+        .containsExactly("2,1");
+  }
+
+  @Test
   void tasksShareTheMemoryOfTheirStatement() {
     try (TestSession sql = SqlFixture.session(engine, Dialect.SPARK, namespace)) {
       sql.run("SET arrowraft_route = 'spark'");

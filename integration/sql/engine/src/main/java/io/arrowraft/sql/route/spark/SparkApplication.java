@@ -4,6 +4,7 @@ import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.limit.BroadcastMeter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.util.SparkFileUtils$;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.runtime.BoxedUnit;
 
 /**
  * An engine's use of the JVM's Spark context. The context starts on first use, restarts if it has
@@ -86,9 +88,7 @@ public final class SparkApplication implements AutoCloseable {
         }
       }
       if (SparkContext$.MODULE$.getActive().exists(context -> !context.isStopped())) {
-        return SparkSession.builder()
-            .sparkContext(SparkContext$.MODULE$.getActive().get())
-            .getOrCreate();
+        return builder().sparkContext(SparkContext$.MODULE$.getActive().get()).create();
       }
       stop();
       scratch = Files.createTempDirectory("arrowraft-spark");
@@ -99,11 +99,20 @@ public final class SparkApplication implements AutoCloseable {
         properties.merge("spark.jars", jar.toUri().toString(), (given, own) -> own + "," + given);
       }
       LOG.info("Starting Spark: master={}", properties.get("spark.master"));
-      SparkSession.Builder builder = SparkSession.builder();
+      SparkSession.Builder builder = builder();
       properties.forEach(builder::config);
       owned = builder.getOrCreate();
       return owned;
     }
+  }
+
+  private static SparkSession.Builder builder() {
+    return SparkSession.builder()
+        .withExtensions(
+            extensions -> {
+              extensions.injectColumnar(session -> BroadcastMeter.rule());
+              return BoxedUnit.UNIT;
+            });
   }
 
   private static void stop() throws IOException {
