@@ -56,7 +56,9 @@ record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read r
 
     TableHistory history = plan.history();
     long origin = history.origin(plan.tableAt(history, upTo).tableId(), after, upTo);
-    return plan.tasks(history.follow(origin, after, upTo), read);
+    TableHistory.Route route = history.follow(origin, after, upTo);
+    plan.awaitImports(route.tableId(), upTo);
+    return plan.tasks(route, read);
   }
 
   @Override

@@ -104,6 +104,10 @@ record ChangePlan(
     }
   }
 
+  void awaitImports(long tableId, long upTo) {
+    cluster.history().awaitImports(TableKeys.tableRange(tableId), upTo);
+  }
+
   /**
    * Returns the tasks that read the changes in all spans of {@code route}.
    *

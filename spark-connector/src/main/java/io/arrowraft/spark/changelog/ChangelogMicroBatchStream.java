@@ -247,7 +247,7 @@ final class ChangelogMicroBatchStream
                   .formatted(opened.tableName(), tableId, from + 1)
               + START_OVER);
     }
-    awaitImports(route.tableId(), end);
+    plan.awaitImports(route.tableId(), end);
     long limited = isLimited ? limits.endOfChanges(route, from, end) : end;
     if (limited < end) {
       return new ChangeOffset(limited, clusterId, history.follow(tableId, from, limited).tableId());
@@ -268,12 +268,8 @@ final class ChangelogMicroBatchStream
     advanceServiceSafePoint(newest);
     verified = true;
     long tableId = history.follow(opened.tableId(), openedAt, newest).tableId();
-    awaitImports(tableId, newest);
+    plan.awaitImports(tableId, newest);
     return new ChangeOffset(newest, clusterId, tableId);
-  }
-
-  private void awaitImports(long tableId, long upTo) {
-    plan.cluster().history().awaitImports(TableKeys.tableRange(tableId), upTo);
   }
 
   private static KeyRange keys(long tableId, Optional<Bytes> from, Optional<Bytes> to) {

@@ -37,8 +37,8 @@ public interface ClusterHistory {
   ChangeSource changes();
 
   /**
-   * Returns whether the key range has any commit in {@code (after, upTo]}, or may have lost writes
-   * in an unsafe recovery since {@code after}.
+   * Returns whether the key range has any commit in {@code (after, upTo]}, or may have been changed
+   * since {@code after} by an unsafe recovery or another client's import or range deletion.
    */
   boolean hasChanges(KeyRange range, long after, long upTo);
 

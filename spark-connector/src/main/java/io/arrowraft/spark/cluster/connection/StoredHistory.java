@@ -102,7 +102,7 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
             }
             left = page.rest();
           }
-          return lastRecovery(client(), range) > after;
+          return lastRecovery(client(), range) > after || isRewritten(client(), range, after);
         });
   }
 
@@ -127,6 +127,12 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
   private static long lastRecovery(AsyncClient client, KeyRange range) {
     return ClusterFailures.translated(
         () -> client.awaitRead(client.transactions().lastRecovery(range)).value());
+  }
+
+  private static boolean isRewritten(AsyncClient client, KeyRange range, long after) {
+    return ClusterFailures.translated(
+        () ->
+            client.awaitRead(client.transactions().isRewrittenSince(range, new Timestamp(after))));
   }
 
   @Override
@@ -194,21 +200,26 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
               : page.changes());
     }
 
-    /** Must follow the reads, because a recovery is recorded before its regions serve. */
+    /** Must follow the reads, because both events are recorded before they take effect. */
     private void requireNoLoss(KeyRange read) {
       long recovery = lastRecovery(client, read);
       if (recovery > task.after()) {
-        throw TikvException.of(
-            TikvException.Code.INVALID_TIMESTAMP,
-            ("The changes after %s are incomplete: the unsafe recovery at %s may have lost writes"
-                    + " that were already delivered, and they are not reported as deletions."
-                    + " Rebuild the destination from the table's current rows. For a stream, use a"
-                    + " new checkpoint and option '%s' = 'rows'.")
-                .formatted(
-                    Timestamps.describe(task.after()),
-                    Timestamps.describe(recovery),
-                    ConnectorOption.CHANGES_START));
+        throw incomplete(
+            "the unsafe recovery at %s may have lost writes that were already delivered, and they are not reported as deletions"
+                .formatted(Timestamps.describe(recovery)));
       }
+      if (isRewritten(client, read, task.after())) {
+        throw incomplete(
+            "another TiKV client has since bypassed transactions with an import or a range deletion, which is not reported as changes");
+      }
+    }
+
+    private RuntimeException incomplete(String reason) {
+      return TikvException.of(
+          TikvException.Code.INVALID_TIMESTAMP,
+          ("The changes after %s are incomplete: %s. Rebuild the destination from the table's"
+                  + " current rows. For a stream, use a new checkpoint and option '%s' = 'rows'.")
+              .formatted(Timestamps.describe(task.after()), reason, ConnectorOption.CHANGES_START));
     }
   }
 }

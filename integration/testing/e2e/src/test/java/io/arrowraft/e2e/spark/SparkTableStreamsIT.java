@@ -4,16 +4,26 @@ import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.window;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.client.internal.region.RegionRequest;
 import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.e2e.ConditionPoller;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.proto.kvrpcpb.DeleteRangeRequest;
+import io.arrowraft.proto.kvrpcpb.DeleteRangeResponse;
+import io.arrowraft.proto.tikvpb.TikvGrpc;
+import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.table.TableKeys;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -135,6 +145,26 @@ class SparkTableStreamsIT extends StreamingTestBase {
     if (hasCheckpoint) {
       copy(stream(Map.of()));
     }
+    duringJavaImport(() -> copy(stream(Map.of())));
+    copy(stream(Map.of()));
+    assertThat(rows(sink)).containsExactly("1 1", "2 2");
+  }
+
+  @Test
+  void batchQueryOfChangesWaitsForRunningJavaImport() throws Exception {
+    long before = now();
+    assertThat(duringJavaImport(() -> changesSince(before)))
+        .containsExactly("1 insert", "2 insert");
+  }
+
+  private List<String> changesSince(long version) {
+    return texts(
+        spark()
+            .sql("SELECT id, _change_type FROM c." + source + " CHANGES FROM VERSION " + version));
+  }
+
+  /** Starts a query during an import, whose rows arrive once the query waits or has completed. */
+  private <T> T duringJavaImport(Callable<T> work) throws Exception {
     TableHandle table = open(source);
     CompletableFuture<Void> begun = new CompletableFuture<>();
     CompletableFuture<Void> released = new CompletableFuture<>();
@@ -150,21 +180,53 @@ class SparkTableStreamsIT extends StreamingTestBase {
                 .iterator(),
             ImportOptions.defaults(),
             done -> {});
-    StreamingQuery query;
+    FutureTask<T> query = new FutureTask<>(work);
     try {
       client.await(begun);
-      query = once(stream(Map.of())).toTable("c." + sink);
+      new Thread(query, "query").start();
       ConditionPoller.awaitCondition(
-          "the stream",
+          "the query",
           Duration.ofMinutes(1),
-          () -> !query.isActive() || awaitsImport() ? Optional.empty() : Optional.of("running"));
+          () -> query.isDone() || awaitsImport() ? Optional.empty() : Optional.of("running"));
     } finally {
       released.complete(null);
     }
     client.await(imported);
-    finish(query);
-    copy(stream(Map.of()));
-    assertThat(rows(sink)).containsExactly("1 1", "2 2");
+    return query.get();
+  }
+
+  @Test
+  void failsAfterRangeDeletionByAnotherClient() throws Exception {
+    long before = now();
+    insert(1, 2, 3);
+    StreamingQuery idle = writer(stream(Map.of())).format("noop").start();
+    idle.processAllAvailable();
+    deleteRowBypassingTransactions(sink, 2);
+    assertThat(changesSince(before)).hasSize(3);
+
+    deleteRowBypassingTransactions(source, 2);
+    assertFails(() -> changesSince(before), "range deletion");
+    assertFails(() -> finish(idle), "range deletion");
+
+    long after = now();
+    insert(4);
+    assertThat(changesSince(after)).containsExactly("4 insert");
+  }
+
+  private void deleteRowBypassingTransactions(String table, long id) {
+    KeyRange row = TableKeys.handleRange(open(table).schema().tableId(), id, id);
+    RegionRequest<DeleteRangeRequest, DeleteRangeResponse> delete =
+        new RegionRequest<>(
+            RpcMethods.of(TikvGrpc.getKvDeleteRangeMethod()),
+            context ->
+                DeleteRangeRequest.newBuilder()
+                    .setContext(context)
+                    .setStartKey(ByteString.copyFrom(row.start().toByteArray()))
+                    .setEndKey(ByteString.copyFrom(row.end().toByteArray()))
+                    .build(),
+            response ->
+                Optional.of(response.getRegionError()).filter(error -> response.hasRegionError()));
+    assertThat(client.await(client.transactions().call(row.start(), delete)).getError()).isEmpty();
   }
 
   private static boolean awaitsImport() {

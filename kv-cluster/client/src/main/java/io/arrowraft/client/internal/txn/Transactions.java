@@ -159,6 +159,18 @@ public final class Transactions {
     return calls.callPlacement(pd -> pd.lastRecovery(encoded.start(), encoded.end()));
   }
 
+  /**
+   * Returns whether another client may have imported into a key range or deleted a part of it since
+   * a timestamp, which {@link #changes} does not report. Call this after the reads that it
+   * validates.
+   */
+  public CompletableFuture<Boolean> isRewrittenSince(KeyRange range, Timestamp after) {
+    KeyRange encoded = Memcomparable.encode(range);
+    return calls
+        .callPlacement(pd -> pd.rewritesSince(after))
+        .thenApply(all -> all.stream().anyMatch(each -> each.intersection(encoded).isPresent()));
+  }
+
   /** Returns a new timestamp from the placement driver. */
   public CompletableFuture<Timestamp> timestamp() {
     return calls.operation(backoff -> calls.timestamp(backoff).thenApply(Timestamp::new));
