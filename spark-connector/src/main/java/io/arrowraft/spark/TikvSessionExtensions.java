@@ -52,6 +52,7 @@ public final class TikvSessionExtensions
     extensions.injectHintResolutionRule(session -> new TimeTravelRelationsRule());
     extensions.injectHintResolutionRule(session -> new StreamStartRule());
     extensions.injectHintResolutionRule(FieldLengthsRule::new);
+    extensions.injectHintResolutionRule(MetadataColumnRules.RejectWrites::new);
     extensions.injectHintResolutionRule(DeferTargetRule::new);
     extensions.injectHintResolutionRule(MergeStarRules.Defer::new);
     extensions.injectResolutionRule(session -> new MergeStarRules.Expand());

@@ -16,6 +16,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Sample;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.write.RowLevelOperation;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
@@ -29,11 +30,16 @@ final class LateSessionCheck extends Rule<LogicalPlan> {
   /** The start of a table reference's options. */
   private static final Pattern OPTIONS = Pattern.compile("(?i)\\bWITH\\s*\\(");
 
+  /** A column in the {@code SET} clause of an update, or in the column list of a merge's insert. */
+  private static final String ASSIGNMENT =
+      "(?is)\\bSET\\b(.*,)?\\s*([\\w`]+\\.)*`?NAME`?\\s*=|\\bINSERT\\s*\\([^)]*\\bNAME\\b";
+
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     Trees.nodes(plan, Sample.class).forEach(LateSessionCheck::rejectRandomSplit);
     rejectSharedOptions(plan);
     Trees.nodes(plan, RowLevelWrite.class).forEach(LateSessionCheck::rejectWrittenMetadata);
+    Trees.nodes(plan, V2WriteCommand.class).forEach(LateSessionCheck::rejectAssignedMetadata);
     return plan;
   }
 
@@ -95,6 +101,23 @@ final class LateSessionCheck extends Rule<LogicalPlan> {
       throw unsupported(
           "A MERGE cannot read the metadata columns of its target " + table.name(),
           "select them in its source");
+    }
+  }
+
+  /** Replaces {@code MetadataColumnRules}. Only the SQL text still has such an assignment. */
+  private static void rejectAssignedMetadata(V2WriteCommand write) {
+    Object target = write instanceof RowLevelWrite rows ? rows.originalTable() : write.table();
+    if (!(target instanceof DataSourceV2Relation relation)
+        || !(relation.table() instanceof TikvTable table)) {
+      return;
+    }
+    for (MetadataColumn column : table.metadataColumns()) {
+      Pattern assignment = Pattern.compile(ASSIGNMENT.replace("NAME", column.name()));
+      if (((LogicalPlan) write).origin().sqlText().exists(sql -> assignment.matcher(sql).find())) {
+        throw unsupported(
+            "Spark would ignore an assignment to the read-only column " + column.name(),
+            "remove the assignment");
+      }
     }
   }
 

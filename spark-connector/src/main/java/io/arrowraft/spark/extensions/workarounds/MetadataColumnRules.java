@@ -1,15 +1,22 @@
 package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.extensions.catalyst.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedAttribute;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.MetadataAttribute;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Assignment;
 import org.apache.spark.sql.catalyst.plans.logical.DeleteFromTable;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.MergeIntoTable;
@@ -28,12 +35,62 @@ import scala.collection.immutable.Seq;
  * such as {@code _commit_ts}. Depending on the pass in which a statement is resolved, Spark either
  * adds no such column to the target's scan, or adds them all and then treats them as columns to
  * write. {@link Hide} prevents the second case, and {@link Supply} adds the columns once Spark has
- * rewritten the statement.
+ * rewritten the statement. Spark also discards assignments to them, which {@link RejectWrites}
+ * turns into an error.
  *
  * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
  */
 public final class MetadataColumnRules {
   private MetadataColumnRules() {}
+
+  /**
+   * Rejects an assignment to a metadata column. Spark discards it in the pass that resolves the
+   * target, so this rule resolves the target first.
+   */
+  public static final class RejectWrites extends Rule<LogicalPlan> {
+    private final SparkSession session;
+
+    public RejectWrites(SparkSession session) {
+      this.session = session;
+    }
+
+    @Override
+    public LogicalPlan apply(LogicalPlan plan) {
+      for (LogicalPlan node : Trees.nodes(plan, LogicalPlan.class)) {
+        if (node instanceof MergeIntoTable || node instanceof UpdateTable) {
+          Trees.list(node.expressions()).stream()
+              .flatMap(part -> Trees.nodes(part, Assignment.class).stream())
+              .forEach(assignment -> check(node.children().head(), assignment.key()));
+        }
+      }
+      return plan;
+    }
+
+    private void check(LogicalPlan reference, Expression key) {
+      // All metadata columns begin with an underscore, so other names need no catalog lookup.
+      if (!(key instanceof UnresolvedAttribute name) || !name.nameParts().last().startsWith("_")) {
+        return;
+      }
+      LogicalPlan target = reference.resolveOperatorsUp(Trees.everywhere(this::resolved));
+      if (target.resolved()
+          && target.collectLeaves().head() instanceof DataSourceV2Relation relation
+          && relation.table() instanceof TikvTable table
+          && target
+              .resolve(name.nameParts(), conf().resolver())
+              .exists(column -> MetadataAttribute.isValid(column.metadata()))) {
+        throw TikvException.of(
+            TikvException.Code.INVALID_REQUEST,
+            "The metadata column %s of table %s is read-only. Remove the assignment."
+                .formatted(name.nameParts().last(), table.name()));
+      }
+    }
+
+    private LogicalPlan resolved(LogicalPlan node) {
+      return node instanceof UnresolvedRelation name
+          ? RelationOptionsRule.resolveUncached(session, name)
+          : node;
+    }
+  }
 
   /** Disguises the references to the target's metadata columns as ordinary attributes. */
   public static final class Hide extends Rule<LogicalPlan> {

@@ -56,6 +56,14 @@ class SparkLateSessionIT extends StreamingTestBase {
                 "MERGE INTO "
                     + t
                     + " t USING (SELECT 1 id) s ON t.id = s.id WHEN MATCHED AND t._commit_ts > 0 THEN UPDATE SET n = 0"));
+    rejected.put("column _commit_ts", () -> late.sql("UPDATE " + t + " SET _commit_ts = 5L"));
+    rejected.put(
+        "column _region_id",
+        () ->
+            late.sql(
+                "MERGE INTO "
+                    + t
+                    + " t USING (SELECT 3 id) s ON t.id = s.id WHEN NOT MATCHED THEN INSERT (id, _region_id) VALUES (3, 5L)"));
     rejected.put("field s.v", () -> late.sql("ALTER TABLE " + t + " ALTER COLUMN s.v TYPE STRING"));
     rejected.put(
         "first commits", () -> finish(once(late.readStream().changes(t)).format("noop").start()));

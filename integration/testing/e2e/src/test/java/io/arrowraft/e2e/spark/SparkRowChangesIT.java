@@ -433,6 +433,26 @@ class SparkRowChangesIT extends GuestTableTestBase {
   }
 
   @Test
+  void rejectsAssignmentsToMetadataColumns() {
+    sql("CREATE TABLE $t_set (id INT, _region_id INT, s STRUCT<_commit_ts: INT>)");
+    sql("INSERT INTO $t_set VALUES (1, 1, struct(1))");
+    String merge = "MERGE INTO $t_set t USING (SELECT 2 id) o ON t.id = o.id WHEN ";
+    for (String statement :
+        List.of(
+            "UPDATE $t_set SET _commit_ts = 5L",
+            "UPDATE $x_set t SET id = 3, t._COMMIT_TS = 5",
+            "WITH w AS (SELECT 1) UPDATE $t_set SET _row_id = 5L WHERE id IN (TABLE w)",
+            merge + "MATCHED THEN UPDATE SET __region_id = 5L",
+            merge + "NOT MATCHED THEN INSERT (id, _commit_ts) VALUES (2, 5L)",
+            merge + "NOT MATCHED BY SOURCE THEN UPDATE SET t._commit_ts = 5L")) {
+      assertThatThrownBy(() -> sql(statement), statement).hasMessageContaining("is read-only");
+    }
+
+    sql("UPDATE $t_set SET _region_id = 2, s._commit_ts = 3");
+    assertThat(texts("SELECT id, _region_id, s._commit_ts FROM $t_set")).containsExactly("1 2 3");
+  }
+
+  @Test
   void mergeEvolvesTableWithCharAndVarcharColumns() {
     sql("CREATE TABLE $t_len (code CHAR(2) PRIMARY KEY, v VARCHAR(2), n INT)");
     sql("INSERT INTO $t_len VALUES ('a', 'x', 1)");
