@@ -3,9 +3,7 @@ package io.arrowraft.spark.write;
 import io.arrowraft.spark.cluster.ImportWriter;
 import io.arrowraft.spark.types.SparkValues;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
-import io.arrowraft.table.NestedValues;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
@@ -23,11 +21,9 @@ import org.apache.spark.sql.types.StructType;
 final class ImportDataWriter implements DataWriter<InternalRow> {
   private final Factory write;
   private final List<UnsafeRow> held = new ArrayList<>();
+  private final RepeatedRows repeats = new RepeatedRows();
   private long heldBytes;
   private long count;
-
-  /** The last imported row if rows are to be distinct; otherwise empty. */
-  private List<Object> previous = List.of();
 
   /** Converts rows to {@code UnsafeRow} for buffering. Created lazily. */
   private UnsafeProjection compact;
@@ -114,14 +110,9 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
   private void insert(InternalRow row) {
     Object[] values = SparkValues.of(row, write.rows());
     boolean getsKey = write.generated() != null && write.generated().clear(values, false);
-    if (write.distinct() && !getsKey) {
-      List<Object> next = Arrays.asList(values.clone());
-      if (NestedValues.equal(next, previous)) {
-        return;
-      }
-      previous = next;
+    if (!write.distinct() || getsKey || !repeats.isRepeated(values)) {
+      writer.insert(values);
     }
-    writer.insert(values);
   }
 
   @Override

@@ -138,13 +138,17 @@ final class TikvBatchWrite implements DeltaBatchWrite {
   /** Takes ownership of the transaction that was started for the planned write sets. */
   TikvWriterFactory writers(RowTransaction begun, StructType input) {
     transaction = begun;
+    boolean distinct =
+        (kind instanceof WriteKind.Overwrite || kind instanceof WriteKind.DynamicOverwrite)
+            && target.options().upsert()
+            && !target.schema().primaryKeyColumns().isEmpty();
     return TikvWriterFactory.of(
             kind instanceof WriteKind.Append
                 ? begun.additions()
                 : partitionLocks.isPresent() ? begun.replacements() : begun.changes(),
             target.schema(),
             kind instanceof WriteKind.Upsert)
-        .with(input, supplied(), replaceWhere);
+        .with(input, distinct, supplied(), replaceWhere);
   }
 
   /**

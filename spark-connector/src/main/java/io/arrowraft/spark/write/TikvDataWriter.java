@@ -11,6 +11,7 @@ import org.apache.spark.sql.connector.write.DeltaWriter;
 final class TikvDataWriter implements DeltaWriter<InternalRow> {
   private final TaskWriter rows;
   private final TikvWriterFactory write;
+  private final RepeatedRows repeats = new RepeatedRows();
   private Object[] lastDeleted = {};
   private long stored;
   private long updated;
@@ -34,7 +35,7 @@ final class TikvDataWriter implements DeltaWriter<InternalRow> {
       rows.upsert(values, supplied.positions());
     } else if (write.upsert() && !getsKey) {
       rows.upsert(values);
-    } else {
+    } else if (!write.distinct() || getsKey || !repeats.isRepeated(values)) {
       rows.insert(values);
     }
     stored++;

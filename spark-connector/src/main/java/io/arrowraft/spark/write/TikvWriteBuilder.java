@@ -118,7 +118,7 @@ public final class TikvWriteBuilder
     }
     if (stream.isEmpty()) {
       return new TikvWrite(
-          target, kind, WriteLayout.ofBatch(target, kind), info.schema(), Optional.empty());
+          target, kind, WriteLayout.ofBatch(target), info.schema(), Optional.empty());
     }
     WriteTarget current = target.forMicroBatch(info.schema(), whole);
     return new TikvWrite(

@@ -13,6 +13,8 @@ import org.apache.spark.sql.types.StructType;
  *
  * @param generated null if the table generates no values
  * @param upsert whether a new row replaces an existing row with the same primary key
+ * @param distinct whether to skip an inserted row that equals the previous one, unless its key is
+ *     generated
  * @param supplied null unless the write is a partial upsert
  * @param replaceWhere the predicate that new rows must match; null if there is none
  */
@@ -22,6 +24,7 @@ record TikvWriterFactory(
     StructType rowId,
     GeneratedValues generated,
     boolean upsert,
+    boolean distinct,
     SuppliedColumns supplied,
     ReplaceWhere replaceWhere)
     implements DeltaWriterFactory {
@@ -34,6 +37,7 @@ record TikvWriterFactory(
         RowIdColumn.rowId(table),
         GeneratedValues.of(table).orElse(null),
         upsert,
+        false,
         null,
         null);
   }
@@ -41,8 +45,9 @@ record TikvWriterFactory(
   /**
    * Returns a factory for rows of the given schema, which are checked and upserted as specified.
    */
-  TikvWriterFactory with(StructType input, SuppliedColumns columns, ReplaceWhere predicate) {
-    return new TikvWriterFactory(sink, input, rowId, generated, upsert, columns, predicate);
+  TikvWriterFactory with(
+      StructType input, boolean once, SuppliedColumns columns, ReplaceWhere predicate) {
+    return new TikvWriterFactory(sink, input, rowId, generated, upsert, once, columns, predicate);
   }
 
   @Override

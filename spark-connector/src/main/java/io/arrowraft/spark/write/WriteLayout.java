@@ -37,9 +37,9 @@ record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> 
     this(mode, columns, tasks, Optional.empty());
   }
 
-  static WriteLayout ofBatch(WriteTarget target, WriteKind kind) {
+  static WriteLayout ofBatch(WriteTarget target) {
     TableSchema table = target.schema();
-    boolean upsert = kind instanceof WriteKind.Upsert;
+    boolean upsert = target.options().upsert();
     Mode mode = target.options().distribution();
     if (table.primaryKeyColumns().isEmpty()) {
       return ofImport(table, mode);
@@ -88,7 +88,7 @@ record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> 
             .filter(
                 name -> table.column(name).filter(table.primaryKeyColumns()::contains).isPresent())
             .toList();
-    boolean upsert = kind instanceof WriteKind.Upsert;
+    boolean upsert = kind instanceof WriteKind.Upsert || target.options().upsert();
     Mode mode = target.options().distribution();
     if (key.isEmpty() || (!upsert && (mode == Mode.NONE || mode == Mode.AUTO))) {
       return UNSPECIFIED;

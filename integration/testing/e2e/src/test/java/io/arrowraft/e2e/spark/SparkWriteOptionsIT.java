@@ -372,4 +372,17 @@ class SparkWriteOptionsIT extends StreamingTestBase {
         .saveAsTable("c." + t);
     assertThat(texts(sql("SELECT id, n FROM c.%s", t))).containsExactly("0 0", "1 1");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"import = true", "import = false", "replaceWhere = 'id < 5'"})
+  void overwriteWithUpsertWritesIdenticalRowsOnceOnEachPath(String path) {
+    String t = keyedTable();
+    put(t, 1L, 9L);
+    String overwrite =
+        "INSERT OVERWRITE c.%s WITH (upsert = true, %s) SELECT id %% 2, id %% %s FROM range(0, 8, 1, 3)";
+
+    assertFails(() -> sql(overwrite, t, path, "4"), "primary key (");
+    sql(overwrite, t, path, "2");
+    assertThat(rows(t)).containsExactly("0 0", "1 1");
+  }
 }
