@@ -6,6 +6,7 @@ import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.read.pushdown.HiddenColumn;
 import io.arrowraft.spark.read.pushdown.NestedColumns;
 import io.arrowraft.spark.read.pushdown.NotPushableException;
+import io.arrowraft.spark.read.pushdown.OrderedPushDown;
 import io.arrowraft.spark.read.pushdown.PlanningSession;
 import io.arrowraft.spark.read.pushdown.TikvAggregates;
 import io.arrowraft.spark.read.pushdown.TikvExpressions;
@@ -31,7 +32,6 @@ import org.apache.spark.sql.connector.read.SupportsPushDownOffset;
 import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
 import org.apache.spark.sql.connector.read.SupportsPushDownTableSample;
 import org.apache.spark.sql.connector.read.SupportsPushDownTopN;
-import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 
@@ -41,7 +41,7 @@ import org.apache.spark.sql.types.StructType;
  */
 public final class TikvScanBuilder
     implements SupportsPushDownRequiredColumns,
-        SupportsPushDownV2Filters,
+        OrderedPushDown,
         SupportsPushDownAggregates,
         SupportsPushDownLimit,
         SupportsPushDownTopN,
@@ -134,7 +134,7 @@ public final class TikvScanBuilder
   }
 
   @Override
-  public Predicate[] pushedPredicates() {
+  public Predicate[] pushedFilters() {
     return spec.filters().pushedPredicates();
   }
 

@@ -37,9 +37,6 @@ public final class SupportedSpark {
   /** Whether Spark has the interface {@code RelationCatalog}, which 4.2 added for views. */
   public static final boolean HAS_VIEWS = hasApi("catalog/RelationCatalog");
 
-  /** Whether Spark offers {@code variant_get} to a data source, as it does since 4.3. */
-  public static final boolean OFFERS_VARIANT_GET = hasApi("expressions/VariantGet");
-
   static {
     if (!HAS_VIEWS) {
       defineEmptyInterface(

@@ -73,7 +73,7 @@ class TikvScanBuilderTest {
   private static PlanRequest planOf(TikvScanBuilder builder) {
     TikvBatch batch = ((RuntimeFilteredBatch) builder.build().toBatch()).unfiltered();
     // Spark prints pushed operations in its log and in EXPLAIN, so printing must not fail.
-    assertThat(Arrays.toString(builder.pushedPredicates())).isNotBlank();
+    assertThat(Arrays.toString(builder.pushedFilters())).isNotBlank();
     assertThat(batch.spec().describe()).isNotBlank();
     return PlanCodec.decode(PlanCodec.encode(batch.spec().request()));
   }
@@ -85,7 +85,7 @@ class TikvScanBuilderTest {
     TikvScanBuilder builder = builder();
     Predicate[] predicates = offers.some(3, () -> offers.condition(4)).toArray(Predicate[]::new);
     Predicate[] residual = builder.pushPredicates(predicates);
-    assertThat(Stream.concat(Arrays.stream(residual), Arrays.stream(builder.pushedPredicates())))
+    assertThat(Stream.concat(Arrays.stream(residual), Arrays.stream(builder.pushedFilters())))
         .containsExactlyInAnyOrder(predicates);
     boolean aggregated = false;
     if (residual.length == 0) {
@@ -114,7 +114,7 @@ class TikvScanBuilderTest {
         RandomPushdowns.in("id", IntStream.range(0, 30_000).mapToObj(Long::valueOf).toList());
     TikvScanBuilder builder = builder();
     assertThat(builder.pushPredicates(new Predicate[] {many, few})).containsExactly(many);
-    assertThat(builder.pushedPredicates()).containsExactly(few);
+    assertThat(builder.pushedFilters()).containsExactly(few);
   }
 
   /** Column pruning adds a projection to the plan when earlier pushdown can no longer be undone. */

@@ -24,19 +24,17 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sample;
 import org.apache.spark.sql.catalyst.rules.Rule;
-import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Strategy$;
 import org.apache.spark.sql.types.DataTypes;
 
 /**
  * Workaround for Spark's reordering of the filters on a DataSource V2 table. Spark moves the
- * conjuncts that it cannot offer to the source behind all others, even those that the source
- * declines. In {@code s RLIKE '^[0-9]+$' AND CAST(s AS INT) > 1}, the cast would then run before
- * its guard, whereas a file source keeps the order.
+ * conjuncts that have a subquery behind all others. In {@code n <> (SELECT 0) AND 10 / n > 1}, the
+ * division would then run before its guard, whereas a file source keeps the order. {@code
+ * OrderedPushDown} keeps the order of the other conjuncts.
  *
  * <p>The rule moves the first such conjunct, and all later ones that might fail, to a second filter
  * above a projection. Spark does not offer that filter to the source, and later merges it with the
  * remaining conjuncts of the first. {@code PushDownRule} still pushes down those that cannot fail.
- * The rule must follow {@link MistranslationRule}, which changes what Spark can offer.
  *
  * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
  */
@@ -76,7 +74,8 @@ public final class FilterOrderRule extends Rule<LogicalPlan> {
     List<Expression> offered = new ArrayList<>();
     List<Expression> ordered = new ArrayList<>();
     for (Expression conjunct : Trees.conjuncts(filter.condition())) {
-      boolean offer = ordered.isEmpty() ? isOfferedBySpark(conjunct) : cannotFail(conjunct);
+      boolean offer =
+          ordered.isEmpty() ? !SubqueryExpression.hasSubquery(conjunct) : cannotFail(conjunct);
       (offer ? offered : ordered).add(conjunct);
     }
     if (ordered.size() < 2) {
@@ -85,11 +84,6 @@ public final class FilterOrderRule extends Rule<LogicalPlan> {
     List<NamedExpression> columns = List.copyOf(Trees.list(filter.output()));
     return Trees.filter(
         ordered, new Project(Trees.seq(columns), Trees.filter(offered, filter.child())));
-  }
-
-  private static boolean isOfferedBySpark(Expression conjunct) {
-    return !SubqueryExpression.hasSubquery(conjunct)
-        && DataSourceV2Strategy$.MODULE$.translateFilterV2(conjunct).isDefined();
   }
 
   private static boolean cannotFail(Expression node) {

@@ -4,22 +4,25 @@ import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.KeyValueView;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.version.SupportedSpark;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
-import org.apache.spark.sql.catalyst.expressions.DivModLike;
+import org.apache.spark.sql.catalyst.expressions.ConditionalExpression;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.IsNotNull;
 import org.apache.spark.sql.catalyst.expressions.KnownNotNull;
 import org.apache.spark.sql.catalyst.expressions.KnownNullable;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.Or;
-import org.apache.spark.sql.catalyst.expressions.Pmod;
+import org.apache.spark.sql.catalyst.expressions.Predicate;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Count;
-import org.apache.spark.sql.catalyst.expressions.variant.VariantGet;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.UnaryNode;
@@ -27,7 +30,6 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DecimalType;
-import org.apache.spark.sql.types.StringType;
 
 /**
  * Workaround for bugs in Spark's translation of Catalyst expressions to connector expressions. The
@@ -41,8 +43,6 @@ import org.apache.spark.sql.types.StringType;
  *   <li>Spark translates the count of any constant to COUNT(*), even {@code count(DISTINCT 1)}.
  *   <li>Spark does not pass on the decimal precision settings with which a view or Dataset was
  *       created.
- *   <li>Spark 4.3 moves a filter with {@code variant_get}, which can fail, in front of a guard that
- *       it cannot translate.
  *   <li>Spark never stops trying to fold a constant that fails, such as the last argument of {@code
  *       if(n > 0, n, 1 / 0)}.
  *   <li>Since 4.2, Spark folds the results of scalar subqueries into a filter when the scan starts,
@@ -75,10 +75,34 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
 
   private static LogicalPlan tagged(LogicalPlan node) {
     LogicalPlan tagged = node.transformExpressionsUp(Trees.everywhere(MistranslationRule::guarded));
-    return node instanceof Filter && SupportedSpark.OFFERS_VARIANT_GET
-        ? tagged.transformExpressionsUp(
-            Trees.everywhere(part -> part instanceof VariantGet ? tag(part) : part))
+    return tagged instanceof Filter filter && SubqueryExpression.hasSubquery(filter.condition())
+        ? withoutEarlyFolding(filter)
         : tagged;
+  }
+
+  /**
+   * Tags what can fail on the result of a subquery. The first condition on a table has no guard and
+   * is exempt, so that {@code id > (SELECT ...) - 10} still narrows the key range.
+   */
+  private static LogicalPlan withoutEarlyFolding(Filter filter) {
+    List<Expression> conjuncts = new ArrayList<>();
+    boolean isFirst = isTikvRelation(filter.child());
+    for (Expression conjunct : Trees.conjuncts(filter.condition())) {
+      conjuncts.add(
+          isFirst && !conjunct.exists(MistranslationRule::isConditional)
+              ? conjunct
+              : conjunct.transformUp(
+                  Trees.everywhere(part -> mayFailOnSubquery(part) ? tag(part) : part)));
+      isFirst &= conjunct instanceof IsNotNull;
+    }
+    return Trees.filter(conjuncts, filter.child());
+  }
+
+  private static boolean isConditional(Expression part) {
+    return part instanceof ConditionalExpression
+        || part instanceof And
+        || part instanceof Or
+        || part instanceof In;
   }
 
   private static Expression guarded(Expression part) {
@@ -92,9 +116,7 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
                   ? function.mapChildren(value -> value instanceof Literal ? tag(value) : value)
                   : function);
     }
-    return hasOtherDecimalRules(part) || isFailingConstant(part) || mayFailOnSubquery(part)
-        ? tag(part)
-        : part;
+    return hasOtherDecimalRules(part) || isFailingConstant(part) ? tag(part) : part;
   }
 
   /** The optimizer has already replaced every other constant with a literal. */
@@ -102,17 +124,15 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
     return part.contextIndependentFoldable() && !(part instanceof Literal);
   }
 
-  /** Other arithmetic stays, so that {@code id > (SELECT ...) - 10} still narrows the key range. */
   private static boolean mayFailOnSubquery(Expression part) {
-    boolean checksLastOperand =
-        part instanceof DivModLike
-            || part instanceof Pmod
+    boolean cannotFail =
+        part instanceof SubqueryExpression
+            || part instanceof Predicate
             || (part instanceof Cast cast
-                && cast.ansiEnabled()
-                && cast.child().dataType() instanceof StringType);
-    return checksLastOperand
-        && SubqueryExpression.hasSubquery(part.children().last())
-        && part.references().isEmpty();
+                && Cast.canUpCast(cast.child().dataType(), cast.dataType()));
+    return !cannotFail
+        && part.references().isEmpty()
+        && part.exists(ScalarSubquery.class::isInstance);
   }
 
   private static boolean isNotPredicate(Expression operand) {

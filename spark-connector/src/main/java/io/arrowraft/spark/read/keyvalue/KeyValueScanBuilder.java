@@ -4,19 +4,18 @@ import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.read.pushdown.OrderedPushDown;
 import java.util.List;
 import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
-import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
 import org.apache.spark.sql.types.StructType;
 
 /**
  * Builds a scan of key-value pairs. Filters on the key narrow its ranges, and values are fetched
  * only if the query uses them.
  */
-public final class KeyValueScanBuilder
-    implements SupportsPushDownV2Filters, SupportsPushDownRequiredColumns {
+public final class KeyValueScanBuilder implements OrderedPushDown, SupportsPushDownRequiredColumns {
   private final KeySpace space;
   private final QueryTimestamp timestamp;
   private final TikvReadOptions options;
@@ -38,7 +37,7 @@ public final class KeyValueScanBuilder
   }
 
   @Override
-  public Predicate[] pushedPredicates() {
+  public Predicate[] pushedFilters() {
     return new Predicate[0];
   }
 

@@ -49,10 +49,7 @@ public record TikvFilters(List<Pushed> pushed, List<Predicate> residual, List<Ex
     return new TikvFilters(pushed, residual, List.of());
   }
 
-  /**
-   * Returns a copy in which only the given predicates are pushed. The others precede the residual
-   * predicates, because they cannot fail and may guard one that can.
-   */
+  /** Returns a copy in which only the given predicates are pushed. */
   public TikvFilters pushingOnly(List<Pushed> some) {
     Stream<Predicate> declined =
         pushed.stream().filter(each -> !some.contains(each)).map(Pushed::predicate);

@@ -197,15 +197,6 @@ class TikvFiltersTest {
   }
 
   @Test
-  void declinedPredicateStaysAheadOfThePredicatesThatItMayGuard() {
-    Predicate guard = (Predicate) pushed().findFirst().orElseThrow().get()[0];
-    Predicate guarded = residual().findFirst().orElseThrow();
-    TikvFilters filters = TikvFilters.of(new Predicate[] {guard, guarded}, EXPRESSIONS);
-
-    assertThat(filters.pushingOnly(List.of()).residual()).containsExactly(guard, guarded);
-  }
-
-  @Test
   void rescalesDecimalLiteralToItsType() {
     Optional<io.arrowraft.coprocessor.plan.Expression.Literal> literal =
         PlanLiterals.of(new LiteralValue<>(Decimal.apply("7"), DataTypes.createDecimalType(15, 2)));

@@ -208,6 +208,31 @@ class SparkJoinKeysIT extends SparkClusterTestBase {
     assertThat(metric(lines, "rowsScanned")).isBetween(1L, 7L);
   }
 
+  @Test
+  void unguardedArithmeticOnScalarSubqueryNarrowsKeyRange() {
+    BatchScanExec lines =
+        linesOf("lineitem WHERE l_orderkey < (SELECT min(o_orderkey) FROM orders) + 1");
+
+    assertThat(metric(lines, "rowsScanned")).isBetween(1L, 7L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "$max < 9 AND o_custkey > $max + 1",
+        "o_custkey < 0 AND o_orderkey < CAST($max AS INT)",
+        "o_custkey < if(o_custkey < 0, $max * 2, 0)"
+      })
+  void scalarSubqueryResultDoesNotOverflowBehindItsGuard(String condition) {
+    String max = "(SELECT max(id) + %d FROM range(1))".formatted(Long.MAX_VALUE);
+
+    assertThat(
+            spark()
+                .sql("SELECT o_orderkey FROM orders WHERE " + condition.replace("$max", max))
+                .collectAsList())
+        .isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"100 / $z", "100 % $z", "pmod(100, $z)", "CAST($x AS BIGINT)"})
   void scalarSubqueryResultDoesNotFailBehindItsGuard(String value) {

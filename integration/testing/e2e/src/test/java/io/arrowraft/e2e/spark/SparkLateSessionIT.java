@@ -109,6 +109,16 @@ class SparkLateSessionIT extends StreamingTestBase {
         .containsExactly("1 delete", "2 delete");
   }
 
+  @Test
+  void predicateThatCanFailStaysBehindItsGuard() {
+    String t = "c." + table("(id INT PRIMARY KEY, s STRING)");
+    SparkSession late = sessionWithoutExtensions();
+    late.sql("INSERT INTO " + t + " VALUES (1, '5'), (2, 'x')");
+
+    assertThat(texts(late.sql("SELECT id FROM " + t + " WHERE s RLIKE '^[0-9]+$' AND int(s) > 1")))
+        .containsExactly("1");
+  }
+
   /**
    * An optimizer rule commits a write after the scan's timestamp, while the statement is planned.
    */
