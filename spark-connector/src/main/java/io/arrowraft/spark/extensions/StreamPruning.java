@@ -4,6 +4,7 @@ import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.ChangeFeed;
 import io.arrowraft.spark.changelog.reader.ChangeRows;
 import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.version.SparkInternals;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,10 @@ import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.optimizer.InlineCTE;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Deduplicate;
+import org.apache.spark.sql.catalyst.plans.logical.DeduplicateWithinWatermark;
 import org.apache.spark.sql.catalyst.plans.logical.Expand;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
@@ -34,7 +38,12 @@ final class StreamPruning {
 
   private StreamPruning() {}
 
-  static LogicalPlan pruned(LogicalPlan query) {
+  static LogicalPlan pruned(LogicalPlan analyzed) {
+    if (!isPrunable(analyzed)) {
+      return analyzed;
+    }
+    // The references to a WITH query hide which of its columns are used.
+    LogicalPlan query = SparkInternals.create(InlineCTE.class).apply(analyzed);
     StreamPruning pruning = new StreamPruning();
     pruning.use(query.outputSet());
     // Parents precede their children.
@@ -54,7 +63,12 @@ final class StreamPruning {
       return;
     }
     use(node.references());
-    if (!(node instanceof Aggregate) && !ChangeSequenceRule.isTransparent(node)) {
+    boolean usesOnlyReferences =
+        node instanceof Aggregate
+            || node instanceof Deduplicate
+            || node instanceof DeduplicateWithinWatermark
+            || ChangeSequenceRule.isTransparent(node);
+    if (!usesOnlyReferences) {
       node.children().foreach(child -> use(child.outputSet()));
     }
   }

@@ -299,6 +299,23 @@ class SparkTableStreamsIT extends StreamingTestBase {
                 .outputMode("update")
                 .format("memory")
                 .queryName("sliding")
+                .start(),
+            spark()
+                .sql(
+                    "WITH a AS (SELECT * FROM STREAM %s), b AS (SELECT *, v AS u FROM a) SELECT id FROM b UNION ALL SELECT n FROM a"
+                        .formatted(table))
+                .writeStream()
+                .format("memory")
+                .queryName("common")
+                .start(),
+            rows.dropDuplicates("id")
+                .selectExpr("*", "timestamp_seconds(id) AS at")
+                .withWatermark("at", "1 second")
+                .dropDuplicatesWithinWatermark("id")
+                .select("n")
+                .writeStream()
+                .format("memory")
+                .queryName("recent")
                 .start());
     StreamingQuery failing = rows.select("u").writeStream().format("noop").start();
     continuing.forEach(StreamingQuery::processAllAvailable);
@@ -314,6 +331,8 @@ class SparkTableStreamsIT extends StreamingTestBase {
     assertThat(rows(sink)).containsExactly("1 2", "2 1");
     assertThat(texts(spark().table("unread"))).containsExactly("insert 2");
     assertThat(texts(spark().table("sliding").drop("window"))).containsExactly("2", "2");
+    assertThat(texts(spark().table("common"))).containsExactly("1", "2");
+    assertThat(texts(spark().table("recent"))).containsExactly("2");
     assertFails(failing::processAllAvailable, "Column v of table");
   }
 
