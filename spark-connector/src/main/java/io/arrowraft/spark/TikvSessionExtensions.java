@@ -7,6 +7,7 @@ import io.arrowraft.spark.extensions.RandomSplitRule;
 import io.arrowraft.spark.extensions.ReadTimestampRule;
 import io.arrowraft.spark.extensions.StreamResumeCheck;
 import io.arrowraft.spark.extensions.StreamStartRule;
+import io.arrowraft.spark.extensions.workarounds.CharAsStringRule;
 import io.arrowraft.spark.extensions.workarounds.CharPaddingRule;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
 import io.arrowraft.spark.extensions.workarounds.FieldLengthsRule;
@@ -18,7 +19,6 @@ import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
 import io.arrowraft.spark.extensions.workarounds.NotNullWritesRule;
 import io.arrowraft.spark.extensions.workarounds.RelationOptionsRule;
 import io.arrowraft.spark.extensions.workarounds.ShowCreateTableRule;
-import io.arrowraft.spark.extensions.workarounds.StreamLengthsRule;
 import io.arrowraft.spark.extensions.workarounds.TimeTravelRelationsRule;
 import io.arrowraft.spark.extensions.workarounds.WrittenLengthsRule;
 import io.arrowraft.spark.extensions.write.DeferTargetRule;
@@ -58,7 +58,7 @@ public final class TikvSessionExtensions
     extensions.injectResolutionRule(session -> new MergeStarRules.Expand());
     extensions.injectResolutionRule(session -> new ChangeFeedOptionRule());
     extensions.injectResolutionRule(session -> new PlanTargetRule());
-    extensions.injectResolutionRule(session -> new StreamLengthsRule());
+    extensions.injectResolutionRule(session -> new CharAsStringRule());
     extensions.injectResolutionRule(session -> new MetadataColumnRules.Hide());
     extensions.injectCheckRule(StreamResumeCheck::new);
     // Post-hoc resolution rules run after Spark has rewritten UPDATE, DELETE and MERGE, and before

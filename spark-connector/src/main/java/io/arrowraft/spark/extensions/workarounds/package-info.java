@@ -17,8 +17,8 @@
  *   <li>{@code TableCreationRule}: table creation through the Dataset API.
  *   <li>{@code ConstraintDdlRule} and {@code ShowCreateTableRule}: defaults, constraints and
  *       generated columns.
- *   <li>{@code StreamLengthsRule}, {@code WrittenLengthsRule} and {@code FieldLengthsRule}:
- *       streams, merges, copies and alterations of tables with CHAR or VARCHAR columns.
+ *   <li>{@code CharAsStringRule}, {@code WrittenLengthsRule} and {@code FieldLengthsRule}: streams,
+ *       merges, copies and alterations of tables with CHAR or VARCHAR columns.
  *   <li>{@code RecursionRule}: recursive queries.
  * </ul>
  *

@@ -24,7 +24,7 @@ import org.apache.spark.sql.types.StructField;
  *
  * <p>Affects Spark 4.1 and 4.2. No Spark ticket is known.
  */
-public final class StreamLengthsRule extends Rule<LogicalPlan> {
+public final class CharAsStringRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     Map<ExprId, StructField> strings = new HashMap<>();
