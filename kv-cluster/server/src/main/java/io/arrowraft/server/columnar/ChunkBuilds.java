@@ -74,12 +74,16 @@ final class ChunkBuilds {
     lastRegionId = job.region().id;
     boolean continues = false;
     try (ChangeStream since = wiring.streams().subscribe(job.region().id, SUBSCRIBER)) {
-      if (since.poll().orElse(null) instanceof StreamEvent.Snapshot view) {
+      StreamEvent first = since.poll().orElse(null);
+      if (first instanceof StreamEvent.Snapshot view) {
         try {
           continues = choose(job, view).map(step -> run(job, step, view, since)).orElse(false);
         } finally {
           view.data().close();
         }
+      } else if (first instanceof StreamEvent.Ended) {
+        // A region without chunks or builds may be forgotten before its own stream reports the end.
+        regions.handOver(job.region());
       }
     } catch (CorruptDataException unreadable) {
       regions.dropCorrupt(job.region(), unreadable);

@@ -89,12 +89,18 @@ public final class ColumnarTier {
   /**
    * Starts to build the chunks that a removed replica of the region had. May wait for the delta
    * feed.
+   *
+   * @return false if this replica has no data yet, or has been removed too
    */
-  public void takeOver(Region replica, TableScan scan) {
-    if (ColumnarPlans.readsStoredColumns(scan)) {
+  public boolean takeOver(Region replica, TableScan scan) {
+    if (!ColumnarPlans.readsStoredColumns(scan)) {
+      return true;
+    }
+    synchronized (regions) {
       regions.requestBackgroundBuild(
           replica, scan.tableId(), ColumnarPlans.columnsOf(scan), time.nanos());
       worker.wakeUp(replica.getId());
+      return regions.find(replica.getId()).isPresent();
     }
   }
 

@@ -262,11 +262,18 @@ final class FollowedRegions {
       find(merged.source().getId()).ifPresent(source -> mergeChunks(region, source, merged));
     } else if (event instanceof StreamEvent.Ended ended) {
       find(ended.mergedInto()).ifPresent(target -> feed(target, Long.MAX_VALUE));
-      List<TableScan> tables = region.directory.requestedScans();
-      if (ended.mergedInto() == 0 && !tables.isEmpty()) {
-        handover.handOver(region.id, tables);
+      if (ended.mergedInto() == 0) {
+        handOver(region);
       }
       unfollow(region);
+    }
+  }
+
+  /** Passes the built and the requested columns of a removed replica to another replica. */
+  synchronized void handOver(FollowedRegion region) {
+    List<TableScan> tables = region.directory.requestedScans();
+    if (!tables.isEmpty()) {
+      handover.handOver(region.id, tables);
     }
   }
 

@@ -251,7 +251,7 @@ public final class StoreNode implements AutoCloseable {
                 memoryLocks,
                 grants,
                 remote::listChunks,
-                new RemoteChunkHandover(pd, remote),
+                RemoteChunkHandover.of(pd, remote),
                 pd::recordRewrite),
             config.services(),
             () -> pd.timestamp().thenApply(Timestamp::value),

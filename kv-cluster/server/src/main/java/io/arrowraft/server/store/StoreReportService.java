@@ -101,9 +101,14 @@ final class StoreReportService {
     } catch (PlanException invalid) {
       throw new RpcException(RpcStatus.INVALID_ARGUMENT, invalid.getMessage(), invalid);
     }
-    regions
+    if (regions
         .region(request.getRegionId())
-        .ifPresent(replica -> services.columnar().takeOver(replica.region(), plan.plan().scan()));
+        .filter(replica -> services.columnar().takeOver(replica.region(), plan.plan().scan()))
+        .isEmpty()) {
+      throw new RpcException(
+          RpcStatus.FAILED_PRECONDITION,
+          "This store has no data of region " + request.getRegionId() + ". Use another replica.");
+    }
     return ReportRemovedChunksResponse.getDefaultInstance();
   }
 

@@ -5,6 +5,7 @@ import static io.arrowraft.server.coprocessor.ColumnarFixture.scan;
 import static io.arrowraft.server.coprocessor.ColumnarFixture.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.metapb.Region;
@@ -72,6 +73,14 @@ class ColumnarPolicyTest {
 
     assertThat(fromChunks(2)).isEqualTo(300);
     assertThat(fromChunks(3)).isZero();
+  }
+
+  @Test
+  void onlyReplicaWithDataAcceptsHandover() {
+    TableScan scan = ColumnarFixture.scan(2).plan().scan();
+
+    assertThat(table.tier.takeOver(region(1).toBuilder().setId(99).build(), scan)).isFalse();
+    assertThat(table.tier.takeOver(region(1), scan)).isTrue();
   }
 
   @Test
