@@ -15,6 +15,7 @@ import java.time.Duration;
  * @param retries number of retries, caused by moved regions, locks or unreachable stores
  * @param waited time that {@link TableReader#next()} spent waiting for stores
  * @param rowsFromChunks number of scanned rows that were read from column chunks
+ * @param lacksChunks whether a region that is large enough for column chunks was missing any
  * @param replicaRegions number of regions that were served by a learner or follower
  * @param freshness the longest time that a replica needed, after a request arrived, to catch up
  *     with all earlier commits
@@ -30,6 +31,7 @@ public record ReadStatistics(
     long retries,
     Duration waited,
     long rowsFromChunks,
+    boolean lacksChunks,
     long replicaRegions,
     Duration freshness,
     Duration storeTime) {
@@ -55,6 +57,7 @@ public record ReadStatistics(
         retries,
         waited,
         0,
+        false,
         0,
         Duration.ZERO,
         Duration.ZERO);
@@ -71,6 +74,7 @@ public record ReadStatistics(
         retries + other.retries,
         waited.plus(other.waited),
         rowsFromChunks + other.rowsFromChunks,
+        lacksChunks || other.lacksChunks,
         replicaRegions + other.replicaRegions,
         freshness.compareTo(other.freshness) >= 0 ? freshness : other.freshness,
         storeTime.plus(other.storeTime));

@@ -18,6 +18,7 @@ final class TableReadCounters {
   private long retries;
   private long waitedNanos;
   private long rowsFromChunks;
+  private boolean lacksChunks;
   private long replicaRegions;
   private long freshnessNanos;
   private long storeNanos;
@@ -29,6 +30,7 @@ final class TableReadCounters {
     storeNanos += execution.getTimeDetailV2().getProcessWallTimeNs();
     PlanDetails plan = frame.envelope().getPlanDetails();
     rowsFromChunks += plan.getRowsFromChunks();
+    lacksChunks |= plan.getLacksChunks();
     freshnessNanos = Math.max(freshnessNanos, plan.getFreshnessNs());
     frame
         .data()
@@ -64,6 +66,7 @@ final class TableReadCounters {
         retries,
         Duration.ofNanos(waitedNanos),
         rowsFromChunks,
+        lacksChunks,
         replicaRegions,
         Duration.ofNanos(freshnessNanos),
         Duration.ofNanos(storeNanos));

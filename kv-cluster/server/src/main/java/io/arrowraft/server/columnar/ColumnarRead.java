@@ -67,6 +67,7 @@ public final class ColumnarRead {
   private Optional<OverlayScan> scan = Optional.empty();
   private long heldBytes;
   private int locksEncountered;
+  private boolean missedChunk;
 
   private long chunkRows;
   private long deltaRows;
@@ -91,25 +92,36 @@ public final class ColumnarRead {
   public Subrange firstOf(KeyRange range, boolean paged) {
     Optional<Chunk> first = isPoint(range) ? Optional.empty() : tier.firstIn(regionId(), range);
     if (first.isEmpty()) {
-      return Subrange.ofRows(range);
+      return withoutChunk(range);
     }
     Chunk chunk = first.get();
     KeyRange part = range.within(chunk.range());
     if (!part.start().equals(range.start())) {
-      return Subrange.ofRows(new KeyRange(range.start(), part.start()));
+      return withoutChunk(new KeyRange(range.start(), part.start()));
     }
     if (!chunk.equals(opened)) {
       Optional<PackedKeys> keys =
           dropChunkIfMissing(chunk, tier.store().keys(chunk.keys()))
               .filter(found -> isWorthOpening(found, part));
       if (keys.isEmpty()) {
-        return Subrange.ofRows(part);
+        return withoutChunk(part);
       }
       open(chunk, keys.get(), paged || !ColumnarPlans.acceptsAnyOrder(plan));
     }
-    return scan.isEmpty() || locksEncountered > LOCKS_PER_CHUNK_MAX
-        ? Subrange.ofRows(part)
-        : upToLock(part);
+    if (scan.isEmpty()) {
+      return withoutChunk(part);
+    }
+    return locksEncountered > LOCKS_PER_CHUNK_MAX ? Subrange.ofRows(part) : upToLock(part);
+  }
+
+  private Subrange withoutChunk(KeyRange range) {
+    missedChunk = true;
+    return Subrange.ofRows(range);
+  }
+
+  /** Returns whether a read of this many rows is large enough for chunks, and has missed any. */
+  public boolean lacksChunks(long allRows) {
+    return missedChunk && allRows > rowsRead() && allRows >= tier.config().scanRowsMin();
   }
 
   static boolean isPoint(KeyRange range) {

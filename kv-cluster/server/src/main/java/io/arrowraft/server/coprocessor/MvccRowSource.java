@@ -261,8 +261,9 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     long fromChunks = chunks.map(ColumnarRead::rowsRead).orElse(0L);
     long bytes = read.valueBytes() + chunks.map(ColumnarRead::bytesRead).orElse(0L);
     boolean bound = chunks.filter(each -> each.justifiesChunks(rowsRead, rangeCount)).isPresent();
+    boolean lacksChunks = chunks.filter(each -> each.lacksChunks(rowsRead)).isPresent();
     return new PlanCursor.Cost(
-        rowsRead, read.scannedVersions() + fromChunks, bytes, fromChunks, bound);
+        rowsRead, read.scannedVersions() + fromChunks, bytes, fromChunks, bound, lacksChunks);
   }
 
   /** Returns the row buffers to the pool. They must not be accessed afterwards. */

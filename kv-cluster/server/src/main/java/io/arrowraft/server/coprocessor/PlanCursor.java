@@ -54,14 +54,16 @@ interface PlanCursor extends AutoCloseable {
    * @param rowsFromChunks scanned rows that came from column chunks and their deltas
    * @param boundToReplica whether this replica has or will build chunks for the plan, which other
    *     replicas would lack
+   * @param lacksChunks whether a scan that is large enough for chunks has missed any
    */
   record Cost(
       long rowsScanned,
       long versionsScanned,
       long bytesScanned,
       long rowsFromChunks,
-      boolean boundToReplica) {
-    static final Cost NONE = new Cost(0, 0, 0, 0, false);
+      boolean boundToReplica,
+      boolean lacksChunks) {
+    static final Cost NONE = new Cost(0, 0, 0, 0, false, false);
   }
 
   /**

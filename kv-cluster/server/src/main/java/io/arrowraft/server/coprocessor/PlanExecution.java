@@ -298,6 +298,7 @@ final class PlanExecution {
     PlanDetails.Builder plan =
         PlanDetails.newBuilder()
             .setRowsFromChunks(cost.rowsFromChunks())
+            .setLacksChunks(cost.lacksChunks())
             .setFreshnessNs(freshnessNanos)
             .setConfVer(snapshot.region().getRegionEpoch().getConfVer());
     return Response.newBuilder().setExecDetailsV2(execution).setPlanDetails(plan).build();

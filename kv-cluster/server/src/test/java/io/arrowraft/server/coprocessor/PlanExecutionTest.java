@@ -316,7 +316,7 @@ class PlanExecutionTest {
 
     @Override
     public Cost cost() {
-      return new Cost(10L * batchesProduced, 0, 0, 0, hasChunks);
+      return new Cost(10L * batchesProduced, 0, 0, 0, hasChunks, false);
     }
 
     @Override

@@ -29,17 +29,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Builds a table's column chunks on the replicas that queries read. It counts the rows of each
- * region with a scan of the columns, which starts the build, and repeats the scan until it reads
+ * region with a scan of the columns, which starts the build, and repeats the scan until it lacks no
  * chunks. Going through the read path gives it the routing, retries and grants of a query.
  */
 final class ChunkWarmUp {
   static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(10);
-
-  /**
-   * The stores' default for {@code columnar.scan-rows}. They build no chunks for a smaller region,
-   * and a scan also reads locked rows from row storage.
-   */
-  private static final long ROWS_OUTSIDE_CHUNKS_MAX = 4096;
 
   private static final long PAUSE_MILLIS_MIN = 200;
 
@@ -101,25 +95,17 @@ final class ChunkWarmUp {
     ReadStatistics total = ReadStatistics.NONE;
     for (int i = 0; i < regions.size(); i++) {
       ReadStatistics last = first.get(i);
-      boolean done = outsideChunks(last) == 0 || last.rowsScanned() < ROWS_OUTSIDE_CHUNKS_MAX;
-      for (int attempt = 0; !done; attempt++) {
+      for (int attempt = 0; last.lacksChunks(); attempt++) {
         requireTime(deadline, timeout, i, regions.size());
         if (attempt > 0) {
           // Leave the store at least as much time for building as it spends on these scans.
           pause(Math.max(PAUSE_MILLIS_MIN, last.storeTime().toMillis()));
         }
-        long before = outsideChunks(last);
         last = scan(regions.get(i));
-        long rest = outsideChunks(last);
-        done = rest == 0 || (attempt > 0 && Math.max(before, rest) < ROWS_OUTSIDE_CHUNKS_MAX);
       }
       total = total.plus(last);
     }
     return new Result(regions.size(), total.rowsScanned(), total.rowsFromChunks());
-  }
-
-  private static long outsideChunks(ReadStatistics scan) {
-    return scan.rowsScanned() - scan.rowsFromChunks();
   }
 
   private ReadStatistics scan(RegionSlice region) {

@@ -187,6 +187,13 @@ class SparkVariantIT extends ParquetComparisonTestBase {
   }
 
   @Test
+  void warmWaitsForLastChunkOfSmallTable() {
+    Row warm = events.sql("CALL system.warm('" + NAMESPACE + ".events', 'kind')").head();
+
+    assertThat(warm.<Long>getAs("rows_in_chunks")).isPositive().isEqualTo(warm.getAs("num_rows"));
+  }
+
+  @Test
   void pathsGetChunksThatReflectDefaultsAndLaterWrites() {
     events.conf().set("spark.sql.codegen.wholeStage", true);
     events.conf().set("spark.sql.codegen.factoryMode", "FALLBACK");
