@@ -20,6 +20,11 @@ public final class ExpressionConstants {
       Pattern.compile(
           "(?:(?:yyyy(?!y)|yy(?!y)|MM?(?!M)|dd?(?!d)|HH?(?!H)|mm?(?!m)|ss?(?!s))|[-/:._ ]|'T'(?!')){1,32}");
 
+  /** An escape sequence. It has a group if it uses Unicode data, which POSIX classes do not. */
+  private static final Pattern ESCAPE =
+      Pattern.compile(
+          "(?s)\\\\(?:c.|[pP]\\{(?:Lower|Upper|ASCII|Alpha|Digit|Alnum|Punct|Graph|Print|Blank|Cntrl|XDigit|Space)}|([pPNbB])|.)");
+
   private ExpressionConstants() {}
 
   /** Validates the constant arguments of any call. */
@@ -56,6 +61,11 @@ public final class ExpressionConstants {
   private static String withSteps(String pattern) {
     StringBuilder regex = new StringBuilder();
     for (RegexSyntax.Part part : RegexSyntax.parse(pattern).parts()) {
+      if (usesUnicodeData(part)) {
+        throw new SchemaException(
+            "The regular expression '%s' cannot be stored, because its result depends on the Java version. Replace Unicode classes, \\N, \\b, \\B, (?U) and (?iu) with explicit ranges such as [a-z], or use lower()."
+                .formatted(pattern));
+      }
       regex.append(
           switch (part.kind()) {
             case CHARACTER, OPEN -> part.java();
@@ -64,6 +74,12 @@ public final class ExpressionConstants {
           });
     }
     return regex.toString();
+  }
+
+  private static boolean usesUnicodeData(RegexSyntax.Part part) {
+    return part.has('U')
+        || (part.has('i') && part.has('u'))
+        || ESCAPE.matcher(part.text()).results().anyMatch(escape -> escape.group(1) != null);
   }
 
   /** Matches the text between wildcards at its first occurrence, so that nothing is retried. */

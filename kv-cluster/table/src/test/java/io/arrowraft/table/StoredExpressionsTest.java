@@ -5,6 +5,7 @@ import static io.arrowraft.table.RowExpression.column;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.table.evaluation.CompiledExpression;
 import io.arrowraft.table.evaluation.RowRules;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.DoubleFunction;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -285,6 +287,32 @@ class StoredExpressionsTest {
                     .check(row))
         .isInstanceOf(ValueException.class)
         .hasMessageContaining("steps");
+  }
+
+  @Test
+  void rejectsPatternsThatDependOnJavaVersion() {
+    RowExpression city = column("address", "city");
+    for (String pattern :
+        List.of("\\pL", "[a\\P{IsHan}]", "\\N{SPACE}", "a\\b", "(?U)\\w", "(?i)a(?u:b)")) {
+      assertThatThrownBy(() -> checking(call(RowOperator.RLIKE, city, pattern)), pattern)
+          .isInstanceOf(SchemaException.class)
+          .hasMessageContaining("Java version");
+    }
+    assertThat(checking(call(RowOperator.RLIKE, city, "(?i)\\w[\\p{Alpha}\\\\p]\\Q\\b\\E")))
+        .isNotNull();
+  }
+
+  @Test
+  void floorAndCeilFailOutsideRangeOfBigint() {
+    for (RowOperator operator : List.of(RowOperator.FLOOR, RowOperator.CEIL)) {
+      DoubleFunction<Object> whole =
+          value ->
+              CompiledExpression.of(call(operator, value), List.of()).evaluate(new Object[0], null);
+      assertThat(whole.apply(-0x1p63)).isEqualTo(Long.MIN_VALUE);
+      for (double value : new double[] {0x1p63, -1e19, Double.POSITIVE_INFINITY}) {
+        assertThatThrownBy(() -> whole.apply(value)).isInstanceOf(ValueException.class);
+      }
+    }
   }
 
   @Test

@@ -87,7 +87,7 @@ final class NumberOperations {
     return ValueCasts.toNumber(rounded, type);
   }
 
-  /** Implements FLOOR and CEIL. */
+  /** Implements FLOOR and CEIL. As in Spark 4.3, they can overflow, and NaN becomes 0. */
   static Object whole(Number value, boolean up, DataType type) {
     if (value instanceof BigDecimal decimal) {
       return decimal(
@@ -95,7 +95,11 @@ final class NumberOperations {
           (DataType.Decimal) type);
     }
     if (value instanceof Double number) {
-      return (long) (up ? Math.ceil(number) : Math.floor(number));
+      double whole = up ? Math.ceil(number) : Math.floor(number);
+      if (whole < -0x1p63 || whole >= 0x1p63) {
+        throw overflow(number, type);
+      }
+      return (long) whole;
     }
     return value;
   }

@@ -7,9 +7,11 @@
  * <ol>
  *   <li>An expression returns the same value as in Spark SQL in ANSI mode, and fails where Spark
  *       fails. There are two exceptions: Spark rounds a negated decimal to 34 digits, and before
- *       Java 19 it can give a double more decimal digits than necessary.
+ *       Java 19 it can give a double more decimal digits than necessary. Where Spark versions
+ *       differ, the newest one applies.
  *   <li>The time and random numbers come only from a {@link
- *       io.arrowraft.table.evaluation.WriteContext}. No default locale or time zone is used.
+ *       io.arrowraft.table.evaluation.WriteContext}. No default locale or time zone is used. The
+ *       rules of a named time zone are those of the writer's JDK.
  *   <li>Evaluation is bounded: regular expressions have a step limit, and strings a length limit.
  * </ol>
  *

@@ -6,6 +6,7 @@ import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.types.CatalystValues;
 import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.DataType;
@@ -43,11 +44,21 @@ import org.apache.spark.SparkDateTimeException;
 import org.apache.spark.SparkNumberFormatException;
 import org.apache.spark.SparkRuntimeException;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedAlias;
+import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
+import org.apache.spark.sql.catalyst.expressions.Ceil;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Floor;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.GreaterThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.IsNaN;
+import org.apache.spark.sql.catalyst.expressions.LessThan;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.optimizer.ReplaceExpressions$;
 import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation$;
@@ -55,6 +66,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.util.ResolveDefaultColumns;
 import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.junit.jupiter.api.Test;
 import scala.Option;
@@ -337,7 +349,24 @@ class StoredExpressionDifferentialTest {
                     part instanceof AttributeReference column
                         ? new BoundReference(
                             SPARK_ROW.fieldIndex(column.name()), column.dataType(), true)
-                        : part));
+                        : asInNewestSpark(part)));
+  }
+
+  /** Before 4.3, FLOOR and CEIL clamp a double instead of failing. */
+  private static Expression asInNewestSpark(Expression part) {
+    if (SparkInternals.FLOOR_CAN_OVERFLOW
+        || !(part instanceof Floor || part instanceof Ceil)
+        || !part.children().head().dataType().equals(DataTypes.DoubleType)) {
+      return part;
+    }
+    Expression value = part.children().head();
+    Expression overflows =
+        new And(
+            new Not(new IsNaN(value)),
+            new Or(
+                new LessThan(value, new Literal(-0x1p63, DataTypes.DoubleType)),
+                new GreaterThanOrEqual(value, new Literal(0x1p63, DataTypes.DoubleType))));
+    return new If(overflows, analyzed("9223372036854775807L + 1L"), part);
   }
 
   private static <T> T inZone(String zone, Supplier<T> action) {
