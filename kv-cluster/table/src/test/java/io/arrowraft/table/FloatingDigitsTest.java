@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.table.variant.FloatingDigits;
-import io.arrowraft.table.variant.VariantException;
+import io.arrowraft.table.variant.UnsupportedVariantException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +38,7 @@ class FloatingDigitsTest {
       assertThat(BEFORE_JAVA_19.format(2e23, false)).isEqualTo("1.9999999999999998E23");
     } else {
       assertThatThrownBy(() -> BEFORE_JAVA_19.format(2e23, false))
-          .isInstanceOf(VariantException.class)
+          .isInstanceOf(UnsupportedVariantException.class)
           .hasMessageContainingAll("2.0E23", "pushVariantIntoScan");
     }
   }

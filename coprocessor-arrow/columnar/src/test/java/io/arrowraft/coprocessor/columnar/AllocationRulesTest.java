@@ -38,7 +38,8 @@ class AllocationRulesTest {
   private static final Pattern ALLOCATING_CALL =
       Pattern.compile(
           "MemoryBudget\\.standalone|ByteBuffer\\.allocate|Arrays\\.copyOf|BufferAllocator\\.buffer|Array\\.newInstance|\\.clone:|(?<!ByteSink)\\.toByteArray:|\\.bytesDatum:"
-              + "|String\\.(getBytes|repeat|toCharArray|split|concat|replace|substring|\"<init>\")|StringBuilder\\.\"<init>\"|ByteArrayOutputStream");
+              + "|String\\.(getBytes|repeat|toCharArray|split|concat|replace|substring|\"<init>\")|StringBuilder\\.\"<init>\"|ByteArrayOutputStream"
+              + "|CastStrings\\.trimAll");
 
   /**
    * Matches the bytecode that creates an array of references. This is allowed in constructors,
@@ -64,7 +65,7 @@ class AllocationRulesTest {
           "the size of a number, a digest or a time unit name",
           "RowFunctionEvaluator.set HllRegister.hash DateTrunc.nameOf Envelope.begin Envelope.open",
           "one scalar of a stored variant",
-          "VariantCast.string VariantNumbers.trimAll",
+          "VariantCast.string VariantCast.bool VariantNumbers.integer",
           "one key or index entry",
           "KeyDecoder.valueOf KeyDecoder.decodePart PackedKeys.key PackedKeys$Cursor.<init>",
           "the minimum and maximum, or the dictionary, of one chunk column",

@@ -18,6 +18,7 @@ import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.txn.ReadCancelledException;
 import io.arrowraft.table.CorruptRowException;
+import io.arrowraft.table.variant.UnsupportedVariantException;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
@@ -93,6 +94,8 @@ final class EnginePlanCursor implements PlanCursor {
       throw new PlanRejectedException(failed.error());
     } catch (CorruptRowException corrupt) {
       throw new PlanRejectedException("CORRUPT_ROW: " + corrupt.getMessage());
+    } catch (UnsupportedVariantException unsupported) {
+      throw new PlanRejectedException("UNSUPPORTED_VARIANT: " + unsupported.getMessage());
     } catch (OutOfMemoryException full) {
       throw RegionErrors.serverIsBusy(BusyCause.BUDGET_IN_USE, "the coprocessor is out of memory");
     }

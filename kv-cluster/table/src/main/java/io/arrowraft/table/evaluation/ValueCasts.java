@@ -1,5 +1,6 @@
 package io.arrowraft.table.evaluation;
 
+import io.arrowraft.table.CastStrings;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ValueException;
 import io.arrowraft.table.Variant;
@@ -147,7 +148,9 @@ final class ValueCasts {
   private static Object parse(String given, DataType type) {
     // Spark also ignores DEL around the values that it parses itself.
     String text =
-        type.isFloating() || type instanceof DataType.Decimal ? given.trim() : trimAll(given);
+        type.isFloating() || type instanceof DataType.Decimal
+            ? given.trim()
+            : CastStrings.trimAll(given);
     try {
       if (type instanceof DataType.Decimal decimal) {
         BigDecimal number = new BigDecimal(text);
@@ -177,22 +180,6 @@ final class ValueCasts {
       throw NumberOperations.overflow(text, type);
     }
     return parsed;
-  }
-
-  private static String trimAll(String text) {
-    int start = 0;
-    int end = text.length();
-    while (start < end && isBlank(text.charAt(start))) {
-      start++;
-    }
-    while (start < end && isBlank(text.charAt(end - 1))) {
-      end--;
-    }
-    return text.substring(start, end);
-  }
-
-  private static boolean isBlank(char character) {
-    return character <= ' ' || character == 0x7F;
   }
 
   private static Object floating(String text, DataType type) {

@@ -26,14 +26,14 @@ public enum FloatingDigits {
   /**
    * Formats a value like {@link Double#toString}, or {@link Float#toString} if it is single.
    *
-   * @throws VariantException if this runtime cannot determine the digits
+   * @throws UnsupportedVariantException if this runtime cannot determine the digits
    */
   public String format(double value, boolean single) {
     if (this == RUNTIME || isUnambiguous(value, single)) {
       return single ? Float.toString((float) value) : Double.toString(value);
     }
     if (this == BEFORE_JAVA_19) {
-      throw new VariantException(
+      throw new UnsupportedVariantException(
           ("A variant has the number %s, whose digits differ between Spark's Java version and the"
                   + " stores'. Run Spark on Java 21 or later, or set"
                   + " spark.sql.variant.pushVariantIntoScan to false.")

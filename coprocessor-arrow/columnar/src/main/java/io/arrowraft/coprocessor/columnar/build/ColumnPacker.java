@@ -8,6 +8,7 @@ import io.arrowraft.coprocessor.engine.source.EncodedRowBatch;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.CorruptRowException;
+import io.arrowraft.table.variant.UnsupportedVariantException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,8 +88,8 @@ final class ColumnPacker {
         taken += builder.add(batch).unpackedBytesWith(0, 0);
       } catch (MemoryLimitExceeded exceeded) {
         removeForLackOfMemory(column, pending.size() == 1);
-      } catch (CorruptRowException corrupt) {
-        // Read this column from the row store, where a corrupt row fails only the plans whose
+      } catch (CorruptRowException | UnsupportedVariantException unreadable) {
+        // Read this column from the row store, where such a row fails only the plans whose
         // filters accept it.
         remove(column);
       }

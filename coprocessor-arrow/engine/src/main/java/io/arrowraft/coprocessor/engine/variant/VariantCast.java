@@ -6,9 +6,10 @@ import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
+import io.arrowraft.table.CastStrings;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.variant.FloatingDigits;
-import io.arrowraft.table.variant.VariantException;
+import io.arrowraft.table.variant.UnsupportedVariantException;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantPrinter;
 import io.arrowraft.table.variant.VariantReader;
@@ -98,7 +99,7 @@ final class VariantCast {
         memory.release(BYTES_PER_CHARACTER * limit);
       }
     }
-    throw new VariantException(
+    throw new UnsupportedVariantException(
         "A variant has more than %d characters as JSON. Use to_json instead of a cast to STRING."
             .formatted(JSON_CHARACTERS_MAX));
   }
@@ -111,7 +112,7 @@ final class VariantCast {
           case DOUBLE, FLOAT -> reader.getDouble(at) != 0;
           case DECIMAL -> reader.getDecimal(at).signum() != 0;
           case STRING ->
-              switch (VariantNumbers.trimAll(reader.getString(at)).toLowerCase(Locale.ROOT)) {
+              switch (CastStrings.trimAll(reader.getString(at)).toLowerCase(Locale.ROOT)) {
                 case "t", "true", "y", "yes", "1" -> Boolean.TRUE;
                 case "f", "false", "n", "no", "0" -> Boolean.FALSE;
                 default -> null;

@@ -55,6 +55,8 @@ public final class VariantExtractor {
    * start are skipped. Byte strings are copied to the vector's own buffer.
    *
    * @throws CorruptRowException if the bytes along the path are malformed
+   * @throws io.arrowraft.table.variant.UnsupportedVariantException if a value exceeds a limit of
+   *     its cast
    */
   public void extract(ByteBuffer buffer, int[] starts, int[] ends, int count, Vector target) {
     try {

@@ -2,9 +2,10 @@ package io.arrowraft.coprocessor.engine.variant;
 
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.table.CastStrings;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.variant.FloatingDigits;
-import io.arrowraft.table.variant.VariantException;
+import io.arrowraft.table.variant.UnsupportedVariantException;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantReader;
 import java.math.BigDecimal;
@@ -55,7 +56,7 @@ final class VariantNumbers {
               ? inRange(reader.getDecimal(at).toBigInteger(), max, vector, row)
               : truncated(decimalAsDouble(at), max, vector, row);
       case STRING -> {
-        String text = trimAll(reader.getString(at));
+        String text = CastStrings.trimAll(reader.getString(at));
         yield INTEGER.matcher(text).matches() && inRange(new BigInteger(text), max, vector, row);
       }
       default -> false;
@@ -80,23 +81,6 @@ final class VariantNumbers {
     }
     vector.set(row, value);
     return true;
-  }
-
-  /** Removes the whitespace and control characters of ASCII from both ends. */
-  static String trimAll(String text) {
-    int start = 0;
-    int end = text.length();
-    while (start < end && isBlank(text.charAt(start))) {
-      start++;
-    }
-    while (start < end && isBlank(text.charAt(end - 1))) {
-      end--;
-    }
-    return text.substring(start, end);
-  }
-
-  private static boolean isBlank(char character) {
-    return character <= ' ' || character == 0x7F;
   }
 
   /**
@@ -207,7 +191,7 @@ final class VariantNumbers {
       return null;
     }
     if (text.length() > DIGITS_MAX) {
-      throw new VariantException(
+      throw new UnsupportedVariantException(
           "A variant has a number with more than %d digits. Cast it to DOUBLE or STRING instead."
               .formatted(DIGITS_MAX));
     }

@@ -2,6 +2,7 @@ package io.arrowraft.e2e.spark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.variant.VariantExtractor;
@@ -104,6 +105,16 @@ class VariantDifferentialTest {
     }
     assertThat(differences.stream().limit(SHOWN_DIFFERENCES)).as("seed " + SEED).isEmpty();
     assertThat(castTimes).as("dates and timestamps that the store cast").isGreaterThan(50);
+  }
+
+  @Test
+  void valueBeyondLimitOfItsCastIsNotReportedAsCorrupt() {
+    Variant number = Variant.parseJson("\"" + "1".repeat(10_001) + "\"");
+    var value = new ColumnPath.VariantValue(VariantPath.parse("$"), ZoneId.of("UTC"));
+
+    assertThatThrownBy(() -> inStore(number, value, DataType.parse("DECIMAL(10,2)")))
+        .hasMessageContaining("digits")
+        .isNotInstanceOf(CorruptRowException.class);
   }
 
   @Test
