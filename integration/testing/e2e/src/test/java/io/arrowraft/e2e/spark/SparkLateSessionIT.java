@@ -56,6 +56,14 @@ class SparkLateSessionIT extends StreamingTestBase {
                 "MERGE INTO "
                     + t
                     + " t USING (SELECT 1 id) s ON t.id = s.id WHEN MATCHED AND t._commit_ts > 0 THEN UPDATE SET n = 0"));
+    rejected.put("column _commit_ts", () -> late.sql("UPDATE " + t + " SET _commit_ts = 5L"));
+    rejected.put(
+        "column _region_id",
+        () ->
+            late.sql(
+                "MERGE INTO "
+                    + t
+                    + " t USING (SELECT 3 id) s ON t.id = s.id WHEN NOT MATCHED THEN INSERT (id, _region_id) VALUES (3, 5L)"));
     rejected.put("field s.v", () -> late.sql("ALTER TABLE " + t + " ALTER COLUMN s.v TYPE STRING"));
     rejected.put(
         "first commits", () -> finish(once(late.readStream().changes(t)).format("noop").start()));
@@ -99,6 +107,16 @@ class SparkLateSessionIT extends StreamingTestBase {
                 spark()
                     .sql("SELECT id, _change_type FROM " + t + " CHANGES FROM VERSION " + before)))
         .containsExactly("1 delete", "2 delete");
+  }
+
+  @Test
+  void predicateThatCanFailStaysBehindItsGuard() {
+    String t = "c." + table("(id INT PRIMARY KEY, s STRING)");
+    SparkSession late = sessionWithoutExtensions();
+    late.sql("INSERT INTO " + t + " VALUES (1, '5'), (2, 'x')");
+
+    assertThat(texts(late.sql("SELECT id FROM " + t + " WHERE s RLIKE '^[0-9]+$' AND int(s) > 1")))
+        .containsExactly("1");
   }
 
   /**
