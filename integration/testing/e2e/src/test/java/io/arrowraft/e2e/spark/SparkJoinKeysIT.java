@@ -219,16 +219,16 @@ class SparkJoinKeysIT extends SparkClusterTestBase {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "$max < 9 AND o_custkey > $max + 1",
-        "o_custkey < 0 AND o_orderkey < CAST($max AS INT)",
-        "o_custkey < if(o_custkey < 0, $max * 2, 0)"
+        "$max < 9 AND l_partkey > $max + 1",
+        "l_partkey < 0 AND l_orderkey < CAST($max AS INT)",
+        "l_partkey < if(l_partkey < 0, $max * 2, 0)"
       })
   void scalarSubqueryResultDoesNotOverflowBehindItsGuard(String condition) {
     String max = "(SELECT max(id) + %d FROM range(1))".formatted(Long.MAX_VALUE);
 
     assertThat(
             spark()
-                .sql("SELECT o_orderkey FROM orders WHERE " + condition.replace("$max", max))
+                .sql("SELECT l_orderkey FROM lineitem WHERE " + condition.replace("$max", max))
                 .collectAsList())
         .isEmpty();
   }
