@@ -7,11 +7,15 @@ import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.ConstantCall;
+import io.arrowraft.sql.limit.ExpressionLimits;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.Token;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.apache.spark.sql.AnalysisException;
 import org.apache.spark.sql.catalyst.FunctionIdentifier;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistryBase;
@@ -55,6 +59,10 @@ public final class DialectRules {
   /** The XML parser of these functions loads the external DTD that a document names. */
   private static final String FORBIDDEN_PREFIX = "xpath";
 
+  /** The functions that take a type as a string, with the position of that argument. */
+  private static final Map<String, Integer> TYPE_ARGUMENTS =
+      Map.of("from_json", 1, "from_csv", 1, "variant_get", 2, "try_variant_get", 2);
+
   private static final DialectRules SPARK = new DialectRules(false);
   private static final DialectRules MYSQL = new DialectRules(true);
 
@@ -66,6 +74,7 @@ public final class DialectRules {
     this.mysql = mysql;
     dropForbidden(functions);
     dropForbidden(tableFunctions);
+    TYPE_ARGUMENTS.forEach(this::requireTypeInSqlSyntax);
     FunctionTable table = new FunctionTable(functions);
     table.defineInternal("assign", 2, 2, a -> convert(a.get(0), a.get(1).dataType()));
     if (mysql) {
@@ -84,6 +93,42 @@ public final class DialectRules {
       if (FORBIDDEN.contains(name.funcName()) || name.funcName().startsWith(FORBIDDEN_PREFIX)) {
         registry.dropFunction(name);
       }
+    }
+  }
+
+  /**
+   * Spark also accepts a type as JSON, which can name a Java class, or contain a default value that
+   * Spark evaluates with all of its functions and without limits.
+   */
+  private void requireTypeInSqlSyntax(String function, int position) {
+    FunctionIdentifier name = FunctionTable.identifier(function);
+    var entry = functions.lookupFunctionEntry(name).get();
+    functions.dropFunction(name);
+    functions.registerFunction(
+        name,
+        entry._1(),
+        arguments -> {
+          if (arguments.size() > position && !isTypeInSqlSyntax(arguments.apply(position))) {
+            throw SqlError.INVALID_ARGUMENT.exception(
+                "Argument %d of %s must be a constant type in SQL's syntax, such as 'STRUCT<a: INT>'.",
+                position + 1, function);
+          }
+          return entry._2().apply(arguments);
+        });
+  }
+
+  private static boolean isTypeInSqlSyntax(Expression type) {
+    if (!type.foldable()) {
+      return false;
+    }
+    try {
+      DataType.fromDDL(String.valueOf(ExpressionLimits.applyEverywhere(type).eval(null)));
+      return true;
+    } catch (Exception failure) { // Catalyst's exceptions are checked, but not declared.
+      if (failure instanceof AnalysisException) {
+        return false;
+      }
+      throw failure;
     }
   }
 

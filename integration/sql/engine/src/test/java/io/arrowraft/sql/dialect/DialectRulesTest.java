@@ -43,6 +43,33 @@ class DialectRulesTest {
   }
 
   @Test
+  void rejectsTypesAsJsonBecauseSparkEvaluatesTheirDefaults() {
+    String type =
+        """
+        '{"type": "struct", "fields": [{"name": "a", "type": "string", "nullable": true,
+          "metadata": {"EXISTS_DEFAULT": "version()"}}]}'
+        """;
+    for (Dialect dialect : Dialect.values()) {
+      try (TestSession sql =
+          SqlFixture.session(SqlFixture.engine(), dialect, SqlFixture.newNamespace())) {
+        for (String call :
+            List.of(
+                "from_json('{}', %s)",
+                "system.builtin.from_csv('', concat(' ', %s))",
+                "try_variant_get(parse_json('{}'), '$', %s)")) {
+          assertThat(sql.fails(SqlError.INVALID_ARGUMENT, "SELECT " + call.formatted(type)))
+              .contains("SQL's syntax");
+        }
+        assertThat(
+                sql.rows(
+                    "SELECT from_json('{\"a\": 1}', schema_of_json('{\"a\": 2}')).a,"
+                        + " from_csv('3', 'b INT').b, variant_get(parse_json('4'), '$', 'int')"))
+            .containsExactly("1|3|4");
+      }
+    }
+  }
+
+  @Test
   void keepsSparksMeaningInSparksDialect() {
     try (TestSession sql =
         SqlFixture.session(SqlFixture.engine(), Dialect.SPARK, SqlFixture.newNamespace())) {
