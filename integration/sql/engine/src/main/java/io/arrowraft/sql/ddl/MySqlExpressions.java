@@ -10,6 +10,7 @@ import com.alibaba.druid.sql.ast.expr.SQLMethodInvokeExpr;
 import com.alibaba.druid.sql.ast.expr.SQLNullExpr;
 import com.alibaba.druid.sql.ast.expr.SQLNumberExpr;
 import com.alibaba.druid.sql.dialect.mysql.visitor.MySqlASTVisitorAdapter;
+import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.text.SqlText;
@@ -17,6 +18,7 @@ import java.math.BigInteger;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.types.BooleanType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -121,7 +123,9 @@ final class MySqlExpressions {
         });
     String sql = SqlText.join(SqlText.parse(SQLUtils.toMySqlString(expression)).tokens());
     if (!(expression instanceof SQLLiteralExpr)) {
-      StoredConstants.check(new LimitedParser().parseExpression(sql));
+      Expression parsed = new LimitedParser().parseExpression(sql);
+      StoredConstants.check(parsed);
+      Trees.nodes(parsed, Expression.class).forEach(StoredMeanings::checkArguments);
     }
     return sql;
   }
@@ -150,7 +154,12 @@ final class MySqlExpressions {
       return Optional.of("parse_json(" + json(value) + ")");
     }
     if (!(value instanceof SQLLiteralExpr)) {
-      return Optional.of(translate(value));
+      // MySQL rounds a number for an integer column, whereas Spark truncates it.
+      return Optional.of(
+          type instanceof IntegralType
+                  && !(value instanceof SQLMethodInvokeExpr call && call.getArguments().isEmpty())
+              ? translate(new SQLMethodInvokeExpr("round", null, value.clone()))
+              : translate(value));
     }
     String literal = translate(value);
     if (value instanceof SQLHexExpr bits

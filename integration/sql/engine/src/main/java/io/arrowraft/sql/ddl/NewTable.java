@@ -77,7 +77,7 @@ record NewTable(List<TableElement> elements, Optional<String> comment, long firs
     all(IndexSpec.class).forEach(table::add);
     all(CheckSpec.class).forEach(table::add);
     all(ForeignKeySpec.class).forEach(table::add);
-    return changes.addedTo(bare);
+    return schemas.declared(changes.addedTo(bare));
   }
 
   private List<Constraint> primaryKey(TableName table) {

@@ -169,6 +169,18 @@ final class SchemaExecutor {
     return SqlError.UNKNOWN_DATABASE.exception("Unknown database '%s'", name);
   }
 
+  /** Checks the stored expressions that a statement declares for a new table. */
+  TableDefinition declared(TableDefinition table) {
+    requireSameMeaning(Optional.empty(), table.toSchema(1));
+    return table;
+  }
+
+  private void requireSameMeaning(Optional<TableSchema> before, TableSchema after) {
+    if (context.session().dialect() == Dialect.MYSQL) {
+      StoredMeanings.checkTypes(before, after);
+    }
+  }
+
   /** Creates or replaces a table without rows. */
   void create(List<String> parts, CreateMode mode, Function<TableName, TableDefinition> define) {
     newName(parts, mode)
@@ -220,6 +232,7 @@ final class SchemaExecutor {
     TableSchema before = catalog().existingTable(resolve(parts, Privilege.ALTER));
     TableChanges changes = new TableChanges(before);
     actions.accept(changes);
+    requireSameMeaning(Optional.of(before), changes.schema());
     foreignKeys.prepare(before, changes);
     if (changes.requiresCopy()) {
       TableCopy.rebuild(this, before, changes);

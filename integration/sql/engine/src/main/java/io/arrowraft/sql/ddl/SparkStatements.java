@@ -118,6 +118,9 @@ final class SparkStatements {
     if (dialect == Dialect.MYSQL && (node instanceof Cast || !function.isEmpty())) {
       MySqlExpressions.requireSameMeaning(function.isEmpty() ? "cast" : function);
     }
+    if (dialect == Dialect.MYSQL) {
+      StoredMeanings.checkArguments(node);
+    }
     Trees.list(node.children()).forEach(child -> check(child, dialect));
   }
 
@@ -236,7 +239,7 @@ final class SparkStatements {
                 Trees.list(((V2CreateTablePlan) plan).partitioning()).toArray(Transform[]::new))
             .withConstraints(Trees.list(spec.constraints()).toArray(Constraint[]::new))
             .build();
-    return CreateTableTranslator.definition(target, info, properties);
+    return schemas.declared(CreateTableTranslator.definition(target, info, properties));
   }
 
   private void alter(TableChanges changes, SchemaExecutor schemas) {
