@@ -60,14 +60,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>nightly</id>
-      <properties>
-        <!-- The simulations run long enough to benefit from C2. -->
-        <test.jvm.compiler/>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -72,13 +72,6 @@
 
   <profiles>
     <profile>
-      <id>nightly</id>
-      <properties>
-        <!-- The simulations run long enough to benefit from C2. -->
-        <test.jvm.compiler/>
-      </properties>
-    </profile>
-    <profile>
       <!-- Measures the code coverage of simulation seeds. Used by the script `coverage`. -->
       <id>coverage</id>
       <properties>
