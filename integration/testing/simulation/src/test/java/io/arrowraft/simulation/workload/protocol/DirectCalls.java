@@ -84,10 +84,12 @@ final class DirectCalls {
             });
   }
 
-  private static boolean isInternalError(Throwable failure) {
+  /** A store reports an undetermined prewrite or commit to TiKV's clients as a failed RPC. */
+  static boolean isInternalError(Throwable failure) {
     return !(failure instanceof RpcException refused)
         || refused.status() == RpcStatus.INTERNAL
-        || refused.status() == RpcStatus.UNKNOWN
+        || (refused.status() == RpcStatus.UNKNOWN
+            && !refused.getMessage().startsWith("Undetermined result"))
         || refused.status() == RpcStatus.UNIMPLEMENTED;
   }
 

@@ -38,7 +38,6 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcReceiver;
-import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.Workload;
@@ -287,12 +286,7 @@ public final class ProbeWorkload implements Workload {
   }
 
   private void checkFailure(RpcMethod<?, ?> method, Throwable failure) {
-    boolean broken =
-        !(failure instanceof RpcException refused)
-            || refused.status() == RpcStatus.INTERNAL
-            || refused.status() == RpcStatus.UNKNOWN
-            || refused.status() == RpcStatus.UNIMPLEMENTED;
-    if (broken) {
+    if (DirectCalls.isInternalError(failure)) {
       broken(method + " failed: " + failure);
     }
   }
