@@ -46,6 +46,31 @@ class DecimalTypesTest {
     }
   }
 
+  @Property(tries = 2_000)
+  void reportsOverflowIfTheResultTypeLacksIntegralDigits(
+      @ForAll @IntRange(min = 1, max = 38) int p1,
+      @ForAll @IntRange(min = 0, max = 38) int scale1,
+      @ForAll @IntRange(min = 1, max = 38) int p2,
+      @ForAll @IntRange(min = 0, max = 38) int scale2,
+      @ForAll boolean allowPrecisionLoss) {
+    DataType.Decimal left = DataType.decimal(p1, Math.min(p1, scale1));
+    DataType.Decimal right = DataType.decimal(p2, Math.min(p2, scale2));
+    DecimalTypes types = new DecimalTypes(allowPrecisionLoss);
+
+    DecimalTypes.Result quotient = types.resultOf(ScalarFunction.DIVIDE, left, right);
+    DecimalTypes.Result product = types.resultOf(ScalarFunction.MULTIPLY, left, right);
+
+    assertThat(quotient.canOverflow())
+        .isEqualTo(integralDigits(quotient.type()) < integralDigits(left) + right.scale());
+    if (integralDigits(product.type()) < integralDigits(left) + integralDigits(right)) {
+      assertThat(product.canOverflow()).isTrue();
+    }
+  }
+
+  private static int integralDigits(DataType.Decimal type) {
+    return type.precision() - type.scale();
+  }
+
   private static void assertSame(
       DecimalTypes types,
       ScalarFunction function,

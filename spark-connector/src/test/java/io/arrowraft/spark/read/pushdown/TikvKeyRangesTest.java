@@ -7,6 +7,8 @@ import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -136,6 +138,44 @@ class TikvKeyRangesTest {
     assertThat(
             TikvKeyRanges.of(BY_COLUMNS, List.of(compare(BY_COLUMNS, ScalarFunction.EQUAL, 2, 1))))
         .containsExactly(TableKeys.tableRange(8));
+  }
+
+  @Test
+  void leavesEveryConditionThatTheRangesDoNotImply() {
+    Expression first = compare(BY_COLUMNS, ScalarFunction.EQUAL, 0, 5);
+    Expression second = compare(BY_COLUMNS, ScalarFunction.EQUAL, 0, 7);
+    Expression line = compare(BY_COLUMNS, ScalarFunction.EQUAL, 2, 1);
+    Expression either = Expression.predicate(ScalarFunction.OR, first, second);
+    Expression mixed =
+        Expression.predicate(
+            ScalarFunction.OR, Expression.predicate(ScalarFunction.AND, first, line), second);
+
+    KeySelection keys = TikvKeyRanges.rows(BY_COLUMNS, List.of(either, mixed, line));
+
+    assertThat(keys.expressed()).containsExactly(either);
+    assertThat(keys.remaining()).containsExactly(mixed, line);
+    assertThat(keys.points()).isFalse();
+  }
+
+  @Test
+  void selectsSingleKeysOnlyForValuesOfAUniqueKey() {
+    Expression five = compare(BY_NUMBER, ScalarFunction.EQUAL, 0, 5);
+    assertThat(TikvKeyRanges.rows(BY_NUMBER, List.of(five)).points()).isTrue();
+    TableSchema added =
+        SchemaStep.addIndex(
+            TableSchema.builder(7, TableName.parse("shop.seats"))
+                .column("seat", DataType.BIGINT)
+                .build(),
+            "by_seat",
+            true,
+            List.of("seat"));
+    IndexSchema index = added.indexes().get(0);
+    Expression isNull =
+        Expression.predicate(ScalarFunction.IS_NULL, Expression.column(0, DataType.BIGINT));
+
+    assertThat(TikvKeyRanges.entries(added, index, List.of(five)).points()).isTrue();
+    assertThat(TikvKeyRanges.entries(added, index, List.of(isNull)).points()).isFalse();
+    assertThat(TikvKeyRanges.entries(added, index, List.of()).points()).isFalse();
   }
 
   private static Expression unsigned(ScalarFunction function, String... literals) {
