@@ -78,7 +78,7 @@ public final class Transaction extends ReadContext implements AutoCloseable {
    *
    * @throws InvalidRequestException {@link ErrorCode#INVALID_ARGUMENT} if the key is reserved, as
    *     do {@link #insert} and {@link #delete}. The catalog uses the keys that start with {@code
-   *     m/arrowraft/}, and tables those that start with {@code t} and the byte 0x80
+   *     m/arrowraft/}, and tables use the keys that start with {@code t} and the byte 0x80
    */
   public void put(Bytes key, Bytes value) {
     requireUnreserved(key);

@@ -11,7 +11,7 @@
  *       differ, the newest one applies.
  *   <li>The time and random numbers come only from a {@link
  *       io.arrowraft.table.evaluation.WriteContext}. No default locale or time zone is used. The
- *       rules of a named time zone are those of the writer's JDK.
+ *       rules of a named time zone come from the writer's JDK.
  *   <li>Evaluation is bounded: regular expressions have a step limit, and strings a length limit.
  * </ol>
  *

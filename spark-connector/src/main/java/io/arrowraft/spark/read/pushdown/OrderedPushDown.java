@@ -18,7 +18,7 @@ import scala.jdk.javaapi.OptionConverters;
  * guard.
  */
 public interface OrderedPushDown extends SupportsPushDownCatalystFilters {
-  /** Pushes down predicates, and returns those that Spark must still evaluate. */
+  /** Pushes down predicates, and returns the predicates that Spark must still evaluate. */
   Predicate[] pushPredicates(Predicate[] predicates);
 
   @Override

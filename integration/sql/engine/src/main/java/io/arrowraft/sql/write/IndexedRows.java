@@ -12,8 +12,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Finds the rows that earlier reads of one index cover: those whose entry was in the scanned range,
- * and those that have entered it since. InnoDB would have locked the former and blocked the latter.
+ * Finds the rows that earlier reads of one index cover: the rows whose entry was in the scanned
+ * range, and the rows that have entered it since. InnoDB would have locked the former and blocked
+ * the latter.
  */
 final class IndexedRows {
   private final StatementContext context;

@@ -31,7 +31,7 @@ final class FlightSession implements AutoCloseable {
   private final OpenResults results;
   private final SqlSession sql;
 
-  /** Those of the latest call. */
+  /** The known defects of the client that made the latest call. */
   private volatile ClientDefects defects;
 
   /** The call that holds the lock, or null. Guarded by this object's monitor. */

@@ -82,7 +82,7 @@ final class JsonTrees {
     return MysqlJson.parse(UTF8String.fromString(text(node)));
   }
 
-  /** Copies parts of a document into an array, or the only part into a document of its own. */
+  /** Copies parts of a document into an array, or the only part into a separate document. */
   static VariantVal copy(List<Variant> parts, boolean asArray) {
     VariantBuilder builder = new VariantBuilder(true);
     ArrayList<Integer> offsets = new ArrayList<>();
