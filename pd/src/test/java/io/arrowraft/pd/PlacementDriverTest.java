@@ -216,6 +216,29 @@ class PlacementDriverTest {
   }
 
   @Test
+  void lateHeartbeatOnAnOldStreamDoesNotDetachTheCurrentStream() {
+    startAndServe();
+    bootstrap();
+    RegionHeartbeatRequest report =
+        RegionHeartbeatRequest.newBuilder()
+            .setHeader(header())
+            .setRegion(PdHarness.firstRegion())
+            .setLeader(PdHarness.firstRegion().getPeers(0))
+            .build();
+    FakeStream<RegionHeartbeatResponse> commands = new FakeStream<>();
+    RpcReceiver<RegionHeartbeatRequest> old = open("RegionHeartbeat", new FakeStream<>());
+    RpcReceiver<RegionHeartbeatRequest> current = open("RegionHeartbeat", commands);
+    current.onMessage(report);
+    old.onMessage(report);
+    old.onComplete();
+    current.onMessage(report);
+
+    loop.await(driver.stop());
+
+    assertThat(commands.failure).hasMessageContaining("lost leadership");
+  }
+
+  @Test
   void compactsLogAndRestartsFromCompactedLog() {
     startAndServe();
     long before = timestamp();

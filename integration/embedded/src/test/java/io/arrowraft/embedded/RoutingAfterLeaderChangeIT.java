@@ -1,6 +1,7 @@
 package io.arrowraft.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.internal.AsyncClient;
@@ -21,20 +22,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that a new placement driver leader has all regions and their leaders within seconds,
- * although regions report only once a minute (correctness rule 53). Uses three placement driver
- * members, three stores and thousands of regions.
+ * Checks that a new placement driver leader has all regions and their leaders without waiting for
+ * the periodic region heartbeats (correctness rule 53), whose interval is 10 minutes here. Uses
+ * three placement driver members, three stores and thousands of regions.
  */
+@Tag("nightly")
 class RoutingAfterLeaderChangeIT {
   private static final int REGIONS = 2000;
   private static final int SPLITS_AT_ONCE = 50;
   private static final int ATTEMPTS_MAX = 10;
-  private static final Duration COMPLETE_WITHIN = Duration.ofSeconds(5);
+  private static final int POLL_MILLIS = 50;
+  private static final String NO_LEADER = "/regions/check/no-leader?limit=10";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
   private static final Pattern NAME = Pattern.compile("\"name\":\"([^\"]+)\"");
@@ -46,33 +49,32 @@ class RoutingAfterLeaderChangeIT {
           .build();
 
   @Test
-  void newLeaderLearnsAllRegionsAndTheirLeadersWithinSeconds(
-      @TempDir Path directory, TestReporter reporter) throws Exception {
+  void newLeaderLearnsAllRegionsAndTheirLeadersWithoutPeriodicHeartbeats(@TempDir Path directory)
+      throws Exception {
     try (EmbeddedCluster cluster =
-            EmbeddedCluster.start(EmbeddedOptions.defaults(directory).withPlacementDrivers(3));
+            EmbeddedCluster.start(
+                EmbeddedOptions.defaults(directory)
+                    .withPlacementDrivers(3)
+                    .withSetting("raftstore.pd-heartbeat-tick-interval", "10m"));
         AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
       String[] members = cluster.pdAddress().split(",");
       split(client);
       Map<Bytes, Bytes> pairs = pairs();
       client.await(client.raw().batchPut(pairs));
       awaitComplete(members);
-      for (int change = 1; change <= 2; change++) {
+      for (int change = 1; change <= 10; change++) {
         String before = leader(members);
         send("POST", members[0], "/leader/resign");
         long resigned = System.nanoTime();
         String after = before;
         while (after.isEmpty() || after.equals(before)) {
-          assertNotTimedOut(resigned);
+          assertThat(System.nanoTime() - resigned).isLessThan(TIMEOUT.toNanos());
+          Thread.sleep(POLL_MILLIS);
           after = leader(members);
         }
-        long elected = System.nanoTime();
 
-        long complete = awaitComplete(members);
+        awaitComplete(members);
 
-        Duration took = Duration.ofNanos(complete - elected);
-        reporter.publishEntry(
-            "change " + change, before + " to " + after + ", complete after " + took);
-        assertThat(took).isLessThan(COMPLETE_WITHIN);
         assertThat(client.await(client.raw().batchGet(List.copyOf(pairs.keySet()))))
             .isEqualTo(pairs);
       }
@@ -80,17 +82,18 @@ class RoutingAfterLeaderChangeIT {
     }
   }
 
-  /**
-   * Waits until the placement driver knows all regions and their leaders, and returns {@code
-   * System.nanoTime()} at that point.
-   */
-  private long awaitComplete(String[] members) throws Exception {
+  /** Waits until the placement driver knows all regions and their leaders. */
+  private void awaitComplete(String[] members) throws Exception {
     long since = System.nanoTime();
-    while (count(members, "/regions/count") < REGIONS
-        || count(members, "/regions/check/no-leader?limit=1") > 0) {
-      assertNotTimedOut(since);
+    while (count(members, "/regions/count") < REGIONS || count(members, NO_LEADER) > 0) {
+      if (System.nanoTime() - since > TIMEOUT.toNanos()) {
+        fail(
+            "Regions: %s. Regions without a leader: %s",
+            send("GET", members[0], "/regions/count").body(),
+            send("GET", members[0], NO_LEADER).body());
+      }
+      Thread.sleep(POLL_MILLIS);
     }
-    return System.nanoTime();
   }
 
   /**
@@ -130,10 +133,6 @@ class RoutingAfterLeaderChangeIT {
             .timeout(Duration.ofSeconds(30))
             .build(),
         HttpResponse.BodyHandlers.ofString());
-  }
-
-  private static void assertNotTimedOut(long since) {
-    assertThat(System.nanoTime() - since).isLessThan(TIMEOUT.toNanos());
   }
 
   private static void split(AsyncClient client) {

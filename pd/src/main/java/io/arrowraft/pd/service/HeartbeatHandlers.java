@@ -116,8 +116,10 @@ final class HeartbeatHandlers {
       if (region.leaderStore() != storeId) {
         leader.heartbeatStreams().close(storeId, commands);
         storeId = region.leaderStore();
-        leader.heartbeatStreams().open(storeId, commands);
       }
+      // Register with every report. A late report on the store's previous stream may have replaced
+      // this stream, which would then receive no commands and survive a leader change.
+      leader.heartbeatStreams().open(storeId, commands);
       if (leader.onHeartbeat(region) instanceof ReportOutcome.Stale stale) {
         LOG.debug(
             "Ignored a stale region heartbeat: region={}, reason={}", region.id(), stale.reason());
