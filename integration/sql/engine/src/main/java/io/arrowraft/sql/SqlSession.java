@@ -37,7 +37,7 @@ public final class SqlSession implements AutoCloseable {
   private StatementRun current;
 
   /** The error message for DML in autocommit mode; null if that is allowed. */
-  private String autocommitRejection;
+  private String writeRejection;
 
   SqlSession(SqlEngine engine, ClientSession state) {
     this.engine = engine;
@@ -93,10 +93,8 @@ public final class SqlSession implements AutoCloseable {
               if (text.needsTransaction()) {
                 requireWritable();
               }
-              if (autocommitRejection != null
-                  && text.isWrite()
-                  && state.transaction().isAutocommit()) {
-                throw SqlError.UNSUPPORTED.exception("%s", autocommitRejection);
+              if (writeRejection != null && text.isWrite()) {
+                throw SqlError.UNSUPPORTED.exception("%s", writeRejection);
               }
               return engine.planned().execute(text, arguments, context);
             },
@@ -189,9 +187,9 @@ public final class SqlSession implements AutoCloseable {
     return new PreparedSql(text, List.copyOf(columns));
   }
 
-  /** Makes DML outside a transaction fail with a message. */
-  public void rejectAutocommitWrites(String message) {
-    autocommitRejection = message;
+  /** Makes all DML fail with a message. */
+  public void rejectWrites(String message) {
+    writeRejection = message;
   }
 
   /** Changes the current namespace. */

@@ -41,8 +41,8 @@ record ClientDefects(String userAgent, boolean returnsCookies, boolean acceptsAu
   /** The JDBC driver accepts {@code setAutoCommit(false)} and {@code rollback()} without a call. */
   void restrict(SqlSession sql) {
     if ((returnsCookies || userAgent.startsWith("JDBC Flight SQL Driver")) && !acceptsAutocommit) {
-      sql.rejectAutocommitWrites(
-          "The Flight SQL JDBC driver ignores setAutoCommit(false), commit() and rollback(), so this write could not be rolled back. Execute BEGIN and COMMIT as statements, or add autocommit=true to the URL to commit each statement. Another Java client with cookies can send autocommit: true as a header.");
+      sql.rejectWrites(
+          "The Flight SQL JDBC driver ignores setAutoCommit(false), commit() and rollback(), so a write could be kept or lost unexpectedly. Add autocommit=true to the URL to accept this, and execute BEGIN, COMMIT and ROLLBACK as statements. Another Java client with cookies can send autocommit: true as a header.");
     }
   }
 

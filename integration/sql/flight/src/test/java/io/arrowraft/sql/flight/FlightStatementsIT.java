@@ -164,17 +164,18 @@ class FlightStatementsIT {
   }
 
   @Test
-  void jdbcDriverWritesOnlyInATransactionUnlessItAcceptsAutocommit() {
+  void jdbcDriverWritesOnlyIfItAcceptsAutocommit() {
     String update = "UPDATE " + namespace + ".t SET n = n + 1";
     try (FlightTestClient jdbc = FlightTestClient.connectAs("JDBC Flight SQL Driver 19.0.0");
         FlightTestClient accepting = FlightTestClient.connectAs("JDBC Flight SQL Driver 19.0.0")) {
       fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, () -> jdbc.run(update));
-      jdbc.run("BEGIN", update, "COMMIT");
+      jdbc.run("BEGIN");
+      fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, () -> jdbc.run(update));
       FlightCallHeaders headers = new FlightCallHeaders();
       headers.insert("autocommit", "true");
       accepting.sql().executeUpdate(update, new HeaderCallOption(headers));
     }
-    assertThat(other.rows("SELECT n FROM t")).containsExactly("2");
+    assertThat(other.rows("SELECT n FROM t")).containsExactly("1");
   }
 
   @Test
@@ -184,9 +185,8 @@ class FlightStatementsIT {
         FlightSqlClient.PreparedStatement prepared = jdbc.sql().prepare(update)) {
       fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, prepared::executeUpdate);
       fails(UNIMPLEMENTED, SqlError.UNSUPPORTED, prepared::execute);
-      jdbc.run("BEGIN", update, "COMMIT");
     }
-    assertThat(other.rows("SELECT n FROM t")).containsExactly("1");
+    assertThat(other.rows("SELECT n FROM t")).containsExactly("0");
   }
 
   @Test
