@@ -157,8 +157,9 @@ class SparkTransactionsIT extends GuestTableTestBase {
         .hasMessageContaining("primary key (4)");
     assertGuests(INITIAL_ROWS);
     finish(once(arrivals()).option("upsert", true).toTable("c." + name));
+    // An upsert keeps the stored values of the columns that the stream omits.
     assertThat(texts("SELECT * FROM $t WHERE id > 3"))
-        .containsExactly("4 null Bern", "5 null Bern");
+        .containsExactly("4 40 Roma", "5 null Bern");
   }
 
   private Dataset<Row> counts() {
@@ -173,7 +174,7 @@ class SparkTransactionsIT extends GuestTableTestBase {
     forgetFirstBatch();
     arrive("b", "5");
     finish(once(counts()).outputMode("update").toTable("c." + name));
-    assertGuests("1 101 Bern", "2 20 Oslo", "3 30 Roma", "4 40 Roma", "5 502 Bern");
+    assertGuests("1 101 Oslo", "2 20 Oslo", "3 30 Roma", "4 40 Roma", "5 502 Bern");
   }
 
   @Test
