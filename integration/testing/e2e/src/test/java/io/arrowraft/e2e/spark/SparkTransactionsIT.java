@@ -158,8 +158,7 @@ class SparkTransactionsIT extends GuestTableTestBase {
     assertGuests(INITIAL_ROWS);
     finish(once(arrivals()).option("upsert", true).toTable("c." + name));
     // An upsert keeps the stored values of the columns that the stream omits.
-    assertThat(texts("SELECT * FROM $t WHERE id > 3"))
-        .containsExactly("4 40 Roma", "5 null Bern");
+    assertThat(texts("SELECT * FROM $t WHERE id > 3")).containsExactly("4 40 Roma", "5 null Bern");
   }
 
   private Dataset<Row> counts() {
