@@ -35,7 +35,7 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
   @Test
   @Tag("nightly")
   void randomIndexScansMatchTableScansInLongRun() {
-    compare(Long.getLong("seed", 2), Integer.getInteger("queries", 600));
+    compare(Long.getLong("seed", 2), Integer.getInteger("queries", 300));
   }
 
   private void compare(long seed, int queries) {

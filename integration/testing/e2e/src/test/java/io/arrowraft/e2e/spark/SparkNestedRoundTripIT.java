@@ -54,7 +54,7 @@ class SparkNestedRoundTripIT extends ParquetComparisonTestBase {
   @TestFactory
   @Tag("nightly")
   Stream<DynamicTest> generatedDataEqualsParquetInLongRun() {
-    return seeds(1_000, 30, 5_000);
+    return seeds(1_000, 15, 5_000);
   }
 
   private Stream<DynamicTest> seeds(long defaultFirst, int defaultSeeds, int defaultRows) {

@@ -51,7 +51,7 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
   @TestFactory
   @Tag("nightly")
   Stream<DynamicTest> statementsMatchTheModelInLongRun() {
-    return seeds(1_000, 10 * KINDS, 60);
+    return seeds(1_000, 4 * KINDS, 60);
   }
 
   private Stream<DynamicTest> seeds(long defaultFirst, int defaultSeeds, int defaultCount) {

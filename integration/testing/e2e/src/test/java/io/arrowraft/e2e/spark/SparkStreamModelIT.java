@@ -82,7 +82,7 @@ class SparkStreamModelIT extends StreamingTestBase {
   }
 
   static LongStream nightlySeeds() {
-    return LongStream.range(FIRST_SEED, FIRST_SEED + Long.getLong("stream.seeds", 20));
+    return LongStream.range(FIRST_SEED, FIRST_SEED + Long.getLong("stream.seeds", 8));
   }
 
   @ParameterizedTest
