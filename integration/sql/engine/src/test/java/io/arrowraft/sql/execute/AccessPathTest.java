@@ -59,6 +59,10 @@ class AccessPathTest {
             2 |   2 | 1 | SELECT * FROM posts WHERE author = 3 AND n > 2
             2 |   2 | 1 | SELECT * FROM posts WHERE (author, n) IN ((3, 1), (200, 4))
             6 |   6 | 1 | SELECT * FROM posts WHERE (author, n) > (299, 3)
+            6 |   6 | 1 | SELECT * FROM posts WHERE struct(author, n) > struct(299, 3)
+            8 |   8 | 1 | SELECT * FROM posts WHERE struct(author, n) <= struct(2, 2)
+            1 |   1 | 1 | SELECT * FROM posts WHERE struct(author, n) = struct(2, 2)
+            1 |   1 | 1 | SELECT * FROM users WHERE id = 7e0
             4 |   4 | 1 | SELECT * FROM posts WHERE (author, n) > (7, 3) ORDER BY author, n LIMIT 4
             3 |   3 | 1 | SELECT * FROM users ORDER BY id DESC LIMIT 3
             3 |   8 | 1 | SELECT * FROM users ORDER BY id LIMIT 3 OFFSET 5

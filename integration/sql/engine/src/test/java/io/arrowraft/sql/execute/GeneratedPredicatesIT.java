@@ -173,7 +173,7 @@ class GeneratedPredicatesIT {
               "id IN (SELECT id FROM # WHERE %s) AND %s <=> %s"
                   .formatted(comparison(second), first.name(), operand(first));
           default ->
-              "(%s, %s) %s (%s, %s)"
+              pick(List.of("(%s, %s) %s (%s, %s)", "struct(%s, %s) %s struct(%s, %s)"))
                   .formatted(
                       first.name(), second.name(), operator(), operand(first), operand(second));
         };

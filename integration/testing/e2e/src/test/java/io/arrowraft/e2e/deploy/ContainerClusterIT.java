@@ -136,8 +136,11 @@ class ContainerClusterIT {
       first.await(live);
       first.exec(ready).failure();
     }
-    List.of(pds.get(1), pds.get(2), stores.get(1), stores.get(2)).forEach(Container::start);
+    // A new store exits after 20 s without a placement driver, and Kubernetes would restart it.
+    stores.get(0).close();
+    List.of(pds.get(1), pds.get(2)).forEach(Container::start);
     pds.forEach(pd -> pd.await(ready));
+    stores.forEach(Container::start);
     stores.forEach(store -> store.await(ready));
     sql.start().await(ready);
     String[] login = {
