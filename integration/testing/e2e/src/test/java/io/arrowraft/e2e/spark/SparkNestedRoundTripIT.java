@@ -73,7 +73,7 @@ class SparkNestedRoundTripIT extends ParquetComparisonTestBase {
     String file = directory.resolve("parquet-" + seed).toString();
     session.createDataFrame(data.sparkRows, data.schema).coalesce(1).write().parquet(file);
     Dataset<Row> parquet = session.read().parquet(file);
-    Dataset<Row> expected = comparable(parquet, data.schema);
+    List<Row> expected = comparable(parquet, data.schema);
 
     String bySpark = "by_spark_" + seed;
     parquet.writeTo(bySpark).tableProperty("primary-key", "id").create();
@@ -97,29 +97,28 @@ class SparkNestedRoundTripIT extends ParquetComparisonTestBase {
                 .autoCommit()
                 .insertAll(data.javaRows.stream().map(row -> table.row(row.toArray())).toList()));
 
-    assertDataFrameEquals(
-        expected, comparable(onCluster(Map.of("columnar", "false")).table(byJava), data.schema));
+    assertThat(comparable(onCluster(Map.of("columnar", "false")).table(byJava), data.schema))
+        .isEqualTo(expected);
     awaitChunks(session, byJava);
-    assertDataFrameEquals(expected, comparable(session.table(byJava), data.schema));
+    assertThat(comparable(session.table(byJava), data.schema)).isEqualTo(expected);
     Dataset<Row> changes =
         session.sql("SELECT * FROM " + byJava + " CHANGES FROM VERSION " + empty);
-    assertDataFrameEquals(expected, comparable(changes, data.schema));
+    assertThat(comparable(changes, data.schema)).isEqualTo(expected);
 
     // Selecting only the leaves makes Spark prune the structs.
     Dataset<Row> leaves = leaves(parquet, data.schema);
-    Dataset<Row> expectedLeaves = comparable(leaves, leaves.schema());
-    assertDataFrameEquals(
-        expectedLeaves, comparable(leaves(session.table(byJava), data.schema), leaves.schema()));
-    assertDataFrameEquals(
-        expectedLeaves, comparable(leaves(changes, data.schema), leaves.schema()));
+    List<Row> expectedLeaves = comparable(leaves, leaves.schema());
+    assertThat(comparable(leaves(session.table(byJava), data.schema), leaves.schema()))
+        .isEqualTo(expectedLeaves);
+    assertThat(comparable(leaves(changes, data.schema), leaves.schema())).isEqualTo(expectedLeaves);
 
     for (RowFormat format : RowFormat.values()) {
       String restored = "restored_" + format.ordinal() + "_" + seed;
       Path backup = restoreCopy(byJava, restored, format);
-      assertDataFrameEquals(expected, comparable(session.table(restored), data.schema));
+      assertThat(comparable(session.table(restored), data.schema)).isEqualTo(expected);
       if (format == RowFormat.PARQUET) {
-        assertDataFrameEquals(
-            expected, comparable(session.read().parquet(parquetFiles(backup)), data.schema));
+        assertThat(comparable(session.read().parquet(parquetFiles(backup)), data.schema))
+            .isEqualTo(expected);
       }
     }
   }
@@ -132,18 +131,15 @@ class SparkNestedRoundTripIT extends ParquetComparisonTestBase {
    * Returns the rows as JSON in the order of their IDs, because Spark's rows compare nested binary
    * values by identity.
    */
-  private Dataset<Row> comparable(Dataset<Row> rows, StructType columns) {
+  private static List<Row> comparable(Dataset<Row> rows, StructType columns) {
     Dataset<Row> json =
         rows.selectExpr(
             "coalesce(id, -1) AS id",
             "to_json(struct(%s), %s) AS json"
                 .formatted(String.join(", ", columns.fieldNames()), JSON_OPTIONS));
-    return spark()
-        .createDataFrame(
-            json.collectAsList().stream()
-                .sorted(Comparator.comparing(row -> row.getLong(0)))
-                .toList(),
-            json.schema());
+    return json.collectAsList().stream()
+        .sorted(Comparator.comparing(row -> row.getLong(0)))
+        .toList();
   }
 
   /** Selects the ID and the first two fields of each struct, at every level of structs. */
