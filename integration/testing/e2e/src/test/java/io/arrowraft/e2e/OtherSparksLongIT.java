@@ -26,7 +26,7 @@ class OtherSparksLongIT {
   @Test
   void oldestSparkPassesAllTestsExceptSkippedChangelogTest() throws IOException {
     PySpark spark = PySpark.install(SupportedSpark.OLDEST);
-    try (LocalCluster cluster = LocalCluster.start(data, 1, "--demo")) {
+    try (LocalCluster cluster = LocalCluster.startWithSql(data, 1, "--demo")) {
       assertThat(spark.passTests(cluster)).contains(" 1 skipped");
     }
   }
