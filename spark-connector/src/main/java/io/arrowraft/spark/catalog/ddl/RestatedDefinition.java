@@ -4,26 +4,22 @@ import io.arrowraft.spark.types.SparkTypes;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.types.StructType;
 
 /**
  * Reduces the changes with which a declarative pipeline restates a table to those that change it.
- * On each run, Spark sets all table properties again, declares every inferred column nullable, and
- * replaces the whole type of a nested column.
+ * On each run, Spark declares every inferred column nullable, and replaces the whole type of a
+ * nested column. Before 4.3, it also sets all table properties again.
  */
 final class RestatedDefinition {
+  private static final String PIPELINES = "org.apache.spark.sql.pipelines.";
+
   private RestatedDefinition() {}
 
   static List<TableChange> essential(TableSchema table, TableChange... changes) {
-    boolean restatesKey =
-        Arrays.stream(changes)
-            .anyMatch(
-                change ->
-                    change instanceof TableChange.SetProperty set
-                        && set.property().equals(TableProperties.PRIMARY_KEY));
+    boolean restatesKey = isCalledByPipeline();
     List<TableChange> essential = new ArrayList<>();
     for (TableChange change : changes) {
       if (change instanceof TableChange.UpdateColumnType update
@@ -36,6 +32,12 @@ final class RestatedDefinition {
       }
     }
     return essential;
+  }
+
+  /** Since Spark 4.3, only the caller distinguishes these changes from {@code DROP NOT NULL}. */
+  private static boolean isCalledByPipeline() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(PIPELINES)));
   }
 
   private static boolean isCurrent(TableSchema table, TableChange change) {
