@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -65,13 +66,9 @@ class RoutingAfterLeaderChangeIT {
       for (int change = 1; change <= 10; change++) {
         String before = leader(members);
         send("POST", members[0], "/leader/resign");
-        long resigned = System.nanoTime();
-        String after = before;
-        while (after.isEmpty() || after.equals(before)) {
-          assertThat(System.nanoTime() - resigned).isLessThan(TIMEOUT.toNanos());
-          Thread.sleep(POLL_MILLIS);
-          after = leader(members);
-        }
+        await(
+            () -> !List.of("", before).contains(leader(members)),
+            () -> before + " still leads, or no member does.");
 
         awaitComplete(members);
 
@@ -84,13 +81,22 @@ class RoutingAfterLeaderChangeIT {
 
   /** Waits until the placement driver knows all regions and their leaders. */
   private void awaitComplete(String[] members) throws Exception {
+    await(
+        () -> count(members, "/regions/count") >= REGIONS && count(members, NO_LEADER) == 0,
+        () ->
+            "Regions: %s. Regions without a leader: %s"
+                .formatted(
+                    send("GET", members[0], "/regions/count").body(),
+                    send("GET", members[0], NO_LEADER).body()));
+  }
+
+  /** Polls a condition, with pauses that leave the CPU to the cluster. */
+  private static void await(Callable<Boolean> condition, Callable<String> problem)
+      throws Exception {
     long since = System.nanoTime();
-    while (count(members, "/regions/count") < REGIONS || count(members, NO_LEADER) > 0) {
+    while (!condition.call()) {
       if (System.nanoTime() - since > TIMEOUT.toNanos()) {
-        fail(
-            "Regions: %s. Regions without a leader: %s",
-            send("GET", members[0], "/regions/count").body(),
-            send("GET", members[0], NO_LEADER).body());
+        fail(problem.call());
       }
       Thread.sleep(POLL_MILLIS);
     }

@@ -36,7 +36,7 @@ public final class SqlSession implements AutoCloseable {
   private final StatementAudit audit;
   private StatementRun current;
 
-  /** The error message for DML in autocommit mode; null if that is allowed. */
+  /** The error message for DML; null if DML is allowed. */
   private String writeRejection;
 
   SqlSession(SqlEngine engine, ClientSession state) {

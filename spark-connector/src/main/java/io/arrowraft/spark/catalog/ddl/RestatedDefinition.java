@@ -19,7 +19,6 @@ final class RestatedDefinition {
   private RestatedDefinition() {}
 
   static List<TableChange> essential(TableSchema table, TableChange... changes) {
-    boolean restatesKey = isCalledByPipeline();
     List<TableChange> essential = new ArrayList<>();
     for (TableChange change : changes) {
       if (change instanceof TableChange.UpdateColumnType update
@@ -27,7 +26,8 @@ final class RestatedDefinition {
           && SparkTypes.fromSpark(update.newDataType()).filter(DataType::isNested).isPresent()) {
         StructType column = new StructType().add(update.fieldNames()[0], update.newDataType());
         essential.addAll(List.of(SchemaMerge.changes(table, column)));
-      } else if (!isCurrent(table, change) && !(restatesKey && isNullabilityOfKey(table, change))) {
+      } else if (!isCurrent(table, change)
+          && !(isNullabilityOfKey(table, change) && isCalledByPipeline())) {
         essential.add(change);
       }
     }
