@@ -26,10 +26,11 @@ final class RandomStatements {
    * A statement.
    *
    * @param queries the queries in the statement that can run on their own
+   * @param repeatsRows whether the statement upserts identical rows, which must reach one task
    */
-  record Statement(String sql, Outcome outcome, List<String> queries) {
+  record Statement(String sql, Outcome outcome, List<String> queries, boolean repeatsRows) {
     Statement(String sql, Outcome outcome) {
-      this(sql, outcome, List.of());
+      this(sql, outcome, List.of(), false);
     }
   }
 
@@ -76,7 +77,8 @@ final class RandomStatements {
       statements.queries.clear();
       Statement statement = statements.ofKind(kind);
       if (!statement.outcome().table().equals(table) || random.nextInt(20) == 0) {
-        return new Statement(statement.sql(), statement.outcome(), statements.queries);
+        return new Statement(
+            statement.sql(), statement.outcome(), statements.queries, statement.repeatsRows());
       }
     }
   }
@@ -174,7 +176,9 @@ final class RandomStatements {
     Source distinct = new Source(source.sql(), source.rows().stream().distinct().toList());
     return new Statement(
         "INSERT INTO $t WITH (upsert = true) " + source.sql(),
-        adding(table.rows().stream().filter(row -> !keys.contains(table.keyOf(row))), distinct));
+        adding(table.rows().stream().filter(row -> !keys.contains(table.keyOf(row))), distinct),
+        List.of(),
+        distinct.rows().size() < source.rows().size());
   }
 
   /** Upserts all columns except {@code u}, which is never part of the key. */
@@ -193,7 +197,9 @@ final class RandomStatements {
         "INSERT INTO $t WITH (upsert = true) BY NAME " + sql,
         adding(
             table.rows().stream().filter(row -> !keys.contains(table.keyOf(row))),
-            new Source(sql, rows)));
+            new Source(sql, rows)),
+        List.of(),
+        rows.size() < source.rows().size());
   }
 
   private Statement checkedReplaceWhere() {

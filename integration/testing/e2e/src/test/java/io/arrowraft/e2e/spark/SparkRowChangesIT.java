@@ -260,6 +260,11 @@ class SparkRowChangesIT extends GuestTableTestBase {
         "different rows");
     sql(upsert.formatted(plain, "none", "(2D, 1), (1D, 1), (2D, 1)"));
     assertThat(texts("TABLE " + plain)).containsExactlyInAnyOrder("1.0 1", "2.0 1");
+
+    sql(
+        "INSERT INTO $t WITH (upsert = true, distribution = 'none') (id, seat)"
+            + " SELECT /*+ COALESCE(1) */ * FROM VALUES (1, 11), (5, 50), (1, 11)");
+    assertThat(texts("SELECT seat FROM $t WHERE id IN (1, 5)")).containsOnly("11", "50");
   }
 
   @Test

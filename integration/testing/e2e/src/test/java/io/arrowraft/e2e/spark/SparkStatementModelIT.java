@@ -41,6 +41,7 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
   /** Number of consecutive seeds that cover every kind of table. These seeds run concurrently. */
   private static final int KINDS = 2 * KEYS.size();
 
+  private static final String DISTRIBUTION = "spark.datasource.tikv.distribution";
   private static final int PAGE = 10_000;
 
   @TestFactory
@@ -86,6 +87,10 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
       if (statement.sql().contains("REPLACE WHERE")) {
         // Without ANSI mode Spark rejects arithmetic in the filter.
         settings.put("spark.sql.ansi.enabled", "true");
+      }
+      if (statement.repeatsRows()) {
+        // Without a shuffle, identical rows may reach two tasks, which is a documented error.
+        settings.replace(DISTRIBUTION, "none", "hash");
       }
       settings.forEach(session.conf()::set);
       String inSpark = (random.nextBoolean() ? "c." : "x.") + table;
@@ -143,9 +148,7 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
         "spark.sql.sources.partitionOverwriteMode", choose.oneOf(List.of("static", "dynamic")));
     settings.put(
         "spark.datasource.tikv.pushdown.join-keys.rows.min", choose.oneOf(List.of("0", "10000")));
-    settings.put(
-        "spark.datasource.tikv.distribution",
-        choose.oneOf(List.of("auto", "auto", "range", "hash", "none")));
+    settings.put(DISTRIBUTION, choose.oneOf(List.of("auto", "auto", "range", "hash", "none")));
     return settings;
   }
 
