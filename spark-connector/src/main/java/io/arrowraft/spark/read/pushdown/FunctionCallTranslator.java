@@ -94,12 +94,27 @@ public final class FunctionCallTranslator {
       case "ROUND" -> round(arguments.get(0), arguments.get(1));
       case "FLOOR", "CEIL" -> floorOrCeil(name, arguments);
       case "UPPER", "LOWER" -> caseMapping(name, arguments.get(0));
+      case "OVERLAY" -> overlay(arguments);
       case "COALESCE" -> coalesce(arguments);
       case "GREATEST", "LEAST" -> rowFunction(name, requireInfallible(arguments));
       case "SIN", "COS", "TAN", "COT", "SINH", "COSH", "TANH", "ASINH", "ACOSH", "CBRT" ->
           throw new NotPushableException("the rounding of " + name + " differs between machines");
       default -> rowFunction(name, arguments);
     };
+  }
+
+  /** If the position plus the length overflows, Spark 4.3 saturates and earlier versions wrap. */
+  private Expression overlay(List<Expression> arguments) {
+    NotPushableException.unless(
+        arguments.stream().skip(2).allMatch(FunctionCallTranslator::isSmallConstant),
+        "the position and the length of OVERLAY are not small constants");
+    return rowFunction("OVERLAY", arguments);
+  }
+
+  private static boolean isSmallConstant(Expression argument) {
+    return argument instanceof Expression.Literal constant
+        && constant.value().orElse(null) instanceof Integer number
+        && number.shortValue() == number;
   }
 
   /** Stores treat an interval as an integer, which gives Spark's result only for comparisons. */

@@ -103,7 +103,7 @@ final class RandomQueries {
                   """
                   upper(<TEXT>); lower(<TEXT>); trim(<TEXT>); ltrim(<TEXT>); rtrim(<TEXT>); <TEXT> || <TEXT>
                   trim(BOTH <TEXT> FROM <TEXT>); substring(<TEXT>, <INT>); substring(<TEXT>, <INT>, <INT>)
-                  lpad(<TEXT>, 5, <TEXT>); rpad(<TEXT>, 3, '😀-'); overlay(<TEXT>, <TEXT>, 2, <INT>)
+                  lpad(<TEXT>, 5, <TEXT>); rpad(<TEXT>, 3, '😀-'); overlay(<TEXT>, <TEXT>, 2, 3)
                   translate(<TEXT>, 'aß😀', 'é😀'); md5(<BYTES>); sha1(<TEXT>); sha2(<TEXT>, 224)
                   CAST(<LONG> AS STRING); CAST(<money> AS STRING); nullif(<TEXT>, 'a')
                   """),
