@@ -124,7 +124,14 @@ final class StateKeys {
 
   /** Returns the first key after all records of the region. */
   static byte[] nextRegion(long regionId) {
-    return ByteBuffer.allocate(9).put(REGION).putLong(regionId + 1).array();
+    return after(REGION, regionId);
+  }
+
+  /** Ids are unsigned, so the greatest one is -1, which has no successor. */
+  private static byte[] after(byte prefix, long regionId) {
+    return regionId == -1
+        ? new byte[] {(byte) (prefix + 1)}
+        : ByteBuffer.allocate(REGION_PREFIX).put(prefix).putLong(regionId + 1).array();
   }
 
   static long regionIdOf(byte[] key) {
@@ -139,7 +146,7 @@ final class StateKeys {
       return OptionalLong.empty();
     }
     long regionId = regionIdOf(start);
-    byte[] next = ByteBuffer.allocate(REGION_PREFIX).put(start[0]).putLong(regionId + 1).array();
+    byte[] next = after(start[0], regionId);
     return end.length > 0 && Arrays.compareUnsigned(end, next) <= 0
         ? OptionalLong.of(regionId)
         : OptionalLong.empty();

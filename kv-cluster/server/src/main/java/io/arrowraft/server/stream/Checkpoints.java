@@ -94,6 +94,9 @@ final class Checkpoints {
   }
 
   private Map<Key, StreamPosition> of(long regionId) {
-    return positions.subMap(new Key(regionId, ""), new Key(regionId + 1, ""));
+    Key first = new Key(regionId, "");
+    return regionId == Long.MAX_VALUE
+        ? positions.tailMap(first)
+        : positions.subMap(first, new Key(regionId + 1, ""));
   }
 }
