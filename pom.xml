@@ -29,11 +29,15 @@
     <module>kv-cluster/raft</module>
     <module>kv-cluster/storage</module>
     <module>kv-cluster/pd-client</module>
+    <module>kv-cluster/client-types</module>
+    <module>kv-cluster/kv-client</module>
+    <module>kv-cluster/catalog</module>
     <module>kv-cluster/client</module>
     <module>coprocessor-arrow/plan</module>
     <module>coprocessor-arrow/engine</module>
     <module>coprocessor-arrow/columnar</module>
     <module>kv-cluster/server</module>
+    <module>kv-cluster/hosted</module>
     <module>pd</module>
     <module>coprocessor-arrow/read</module>
     <module>spark-connector</module>
@@ -146,7 +150,12 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client-types</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-catalog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-hosted</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -347,7 +356,7 @@
               <arg>${javac.werror}</arg>
               <arg>${javac.plugin}</arg>
               <arg>${javac.doclint}</arg>
-              <arg>-Xdoclint/package:-io.arrowraft.proto,-io.arrowraft.proto.*,-io.arrowraft.coprocessor.plan.proto,-gg.jte.generated.*</arg>
+              <arg>-Xdoclint/package:-io.arrowraft.proto,-io.arrowraft.proto.*,-io.arrowraft.coprocessor.plan.proto,-io.arrowraft.table.proto,-io.arrowraft.catalog.proto,-gg.jte.generated.*</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

@@ -62,6 +62,7 @@ nav:
       - Overview: sql/index.md
       - Connect: sql/connect.md
       - Tables and indexes: sql/ddl.md
+      - Collations: sql/collations.md
       - Queries: sql/queries.md
       - Writes: sql/writes.md
       - Transactions: sql/transactions.md

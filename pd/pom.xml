@@ -47,7 +47,7 @@
                     <exclude>org.apache.arrow:*:*:*:compile</exclude>
                     <exclude>org.apache.spark:*:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-client:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-kv-client:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-plan:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-engine:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-columnar:*:*:compile</exclude>

@@ -53,7 +53,7 @@
                     <exclude>org.apache.spark:*:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-proto:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-client:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-kv-client:*:*:compile</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

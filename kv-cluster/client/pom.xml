@@ -14,21 +14,15 @@
   <description>Java client: raw, transactional and table API</description>
 
   <properties>
-    <!-- The Javadoc jar shows only the supported API. Each wildcard matches one level. -->
-    <excludePackageNames>io.arrowraft.client.internal:io.arrowraft.client.internal.*:io.arrowraft.client.internal.*.*</excludePackageNames>
+    <!-- The Javadoc jar shows only the supported API. -->
+    <excludePackageNames>io.arrowraft.client.internal.*</excludePackageNames>
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd-client</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-rpc</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-catalog</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <build>

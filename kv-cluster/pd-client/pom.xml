@@ -43,7 +43,7 @@
                     <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-pd:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-client:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-kv-client:*:*:compile</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

@@ -66,7 +66,7 @@
                   <excludes>
                     <exclude>org.apache.spark:*:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-pd:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-client:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-kv-client:*:*:compile</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

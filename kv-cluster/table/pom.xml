@@ -15,10 +15,21 @@
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-keys</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <protocVersion>${protobuf.version}</protocVersion>
+        </configuration>
+        <executions>
+          <execution><goals><goal>generate</goal></goals></execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -35,6 +46,7 @@
                   </excludes>
                   <includes>
                     <include>io.arrowraft:arrowraft-keys</include>
+                    <include>com.google.protobuf:protobuf-java</include>
                   </includes>
                 </bannedDependencies>
               </rules>

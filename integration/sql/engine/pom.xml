@@ -14,7 +14,7 @@
   <description>SQL sessions, planning with Catalyst, and execution on the table API</description>
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-catalog</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-config</artifactId></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId></dependency>

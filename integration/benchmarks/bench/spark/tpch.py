@@ -49,14 +49,18 @@ def select(spark: SparkSession, system: System) -> None:
     spark.sql(f"USE {system.namespace}")
 
 
-def start_spark(address: str, comet: Path, warehouse: str, cores: int) -> SparkSession:
+def connector_jar() -> Path:
     jars = sorted((HOME / "spark-connector/target").glob("*-shaded.jar"))
     if len(jars) != 1:
         raise SystemExit("The connector jar is missing. Run `mvn -DskipTests package` first.")
+    return jars[0]
+
+
+def start_spark(address: str, comet: Path, warehouse: str, cores: int) -> SparkSession:
     settings = {
         "spark.master": f"local[{cores}]",
         "spark.driver.memory": "3g",
-        "spark.driver.extraClassPath": os.pathsep.join([str(comet), str(jars[0])]),
+        "spark.driver.extraClassPath": os.pathsep.join([str(comet), str(connector_jar())]),
         "spark.plugins": "org.apache.spark.CometPlugin",
         "spark.shuffle.manager": "org.apache.spark.sql.comet.execution.shuffle.CometShuffleManager",
         "spark.memory.offHeap.enabled": "true",
@@ -118,10 +122,14 @@ def prepare(spark: SparkSession) -> None:
     spark.conf.set("spark.comet.enabled", "false")
     for table in TABLES:
         spark.table(f"tikv.tpch.{table}").write.saveAsTable(f"{BASELINE.namespace}.{table}")
+    await_chunks(spark, "tikv.tpch")
+
+
+def await_chunks(spark: SparkSession, namespace: str) -> None:
     deadline = time.monotonic() + CHUNKS_TIMEOUT_SECONDS
     for table in TABLES:
         while True:
-            execution = spark.table(f"tikv.tpch.{table}")._jdf.queryExecution()
+            execution = spark.table(f"{namespace}.{table}")._jdf.queryExecution()
             rows = execution.toRdd().count()
             if rows < CHUNKS_FROM_ROWS or plan_counts(execution)["rowsFromChunks"] > 0.95 * rows:
                 break

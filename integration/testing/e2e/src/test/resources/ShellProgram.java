@@ -9,8 +9,7 @@ import org.apache.spark.sql.SparkSession;
  */
 public class ShellProgram {
   public static void main(String[] arguments) {
-    for (String absent :
-        List.of("io.grpc.ManagedChannel", "io.arrowraft.client.internal.AsyncClient")) {
+    for (String absent : List.of("io.grpc.ManagedChannel", "io.arrowraft.catalog.AsyncClient")) {
       try {
         Class.forName(absent);
         throw new IllegalStateException(absent + " must not be on the class path of this program");

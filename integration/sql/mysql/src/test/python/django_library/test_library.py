@@ -124,7 +124,7 @@ def test_bulk_operations():
     [
         (Q(genre__icontains="FICT"), ["R.U.R. 100%"]),
         (Q(genre__contains="FICT"), []),
-        (Q(title__iexact="EMMA"), []),  # Django leaves case to the collation, which is binary by default.
+        (Q(title__iexact="EMMA"), ["Emma"]),
         (Q(title__contains="%"), ["R.U.R. 100%"]),
         (Q(title__startswith="e"), []),
         (Q(title__regex=r"^[A-Z][a-z]{3}$"), ["Emma"]),

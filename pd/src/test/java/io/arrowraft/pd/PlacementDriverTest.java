@@ -309,6 +309,8 @@ class PlacementDriverTest {
           "arrowraft.pd.Jobs/ReportJob",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",
           "arrowraft.pd.SchemaLeases/RevokeSchemaLeases",
+          "arrowraft.pd.SchemaLeases/WatchSchemaLeases",
+          "arrowraft.pd.SchemaLeases/ReleaseSchemaLeases",
           "arrowraft.pd.GarbageCollection/ReportGarbageCollection");
 
   @Test

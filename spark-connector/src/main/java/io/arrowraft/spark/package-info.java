@@ -17,8 +17,8 @@
  *   <li>{@link io.arrowraft.spark.extensions extensions}: all Catalyst rules and strategies,
  *       including the workarounds for Spark bugs.
  *   <li>{@link io.arrowraft.spark.cluster cluster}, {@link io.arrowraft.spark.options options},
- *       {@link io.arrowraft.spark.types types} and {@link io.arrowraft.spark.error error}: code
- *       that the other packages share.
+ *       {@link io.arrowraft.spark.shared.types types} and {@link io.arrowraft.spark.error error}:
+ *       code that the other packages share.
  * </ul>
  *
  * <h2>The path of a query</h2>

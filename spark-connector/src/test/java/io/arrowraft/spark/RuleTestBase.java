@@ -3,8 +3,9 @@ package io.arrowraft.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.catalyst.parser.ParseException;
@@ -90,7 +91,7 @@ public abstract class RuleTestBase extends JavaDataFrameSuiteBase {
 
   protected static List<TikvScan> scans(LogicalPlan plan) {
     return Trees.list(plan.collectLeaves()).stream()
-        .flatMap(leaf -> Trees.scanOf(leaf).stream())
+        .flatMap(leaf -> ScanRelations.scanOf(leaf).stream())
         .toList();
   }
 

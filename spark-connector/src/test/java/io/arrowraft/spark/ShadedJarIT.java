@@ -71,7 +71,7 @@ class ShadedJarIT {
     assertThat(entries())
         .contains(
             "io/arrowraft/spark/TikvSource.class",
-            "io/arrowraft/spark/shaded/client/internal/AsyncClient.class",
+            "io/arrowraft/spark/shaded/catalog/AsyncClient.class",
             "io/arrowraft/spark/shaded/grpc/ManagedChannel.class",
             "io/arrowraft/spark/shaded/google/protobuf/Message.class");
   }
@@ -148,7 +148,7 @@ class ShadedJarIT {
               "io.arrowraft.spark.TikvCatalog",
               "io.arrowraft.spark.TikvSessionExtensions",
               "io.arrowraft.spark.read.columnar.TikvColumnarReader",
-              "io.arrowraft.spark.shaded.client.internal.AsyncClient",
+              "io.arrowraft.spark.shaded.catalog.AsyncClient",
               "io.arrowraft.spark.shaded.rpc.grpc.GrpcRpcClient")) {
         assertThat(Class.forName(name, true, loader).getClassLoader()).isSameAs(loader);
       }

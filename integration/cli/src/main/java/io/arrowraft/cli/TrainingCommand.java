@@ -1,9 +1,9 @@
 package io.arrowraft.cli;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.process.LogFormat;
 import io.arrowraft.cli.sql.ShellTraining;
 import io.arrowraft.cli.store.StoreTraining;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.account.SqlAccounts;
 import io.arrowraft.sql.config.SqlSettings;
@@ -20,8 +20,8 @@ import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -87,7 +87,8 @@ class ActivityCommandsIT {
   @Test
   void listsAQueryWithItsUserAndPlanAndCancelsIt() {
     // The result exceeds all buffers, so the task keeps running while its rows are not read.
-    session.run("CREATE TABLE shop.files (id BIGINT PRIMARY KEY, note LONGTEXT)");
+    session.run(
+        "CREATE TABLE shop.files (id BIGINT PRIMARY KEY, note LONGTEXT COLLATE utf8mb4_0900_bin)");
     for (int id = 0; id < 400; id += 100) {
       session.run(
           IntStream.range(id, id + 100)

@@ -3,11 +3,11 @@ package io.arrowraft.cli;
 import static io.arrowraft.cli.Commands.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.StoredRow;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.StoredRow;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.arrowraft.cli;
 import static io.arrowraft.cli.Commands.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
@@ -28,12 +28,13 @@ class ColumnarCommandsIT {
               .createTable(
                   TableDefinition.named("shop.notes").column("text", DataType.STRING).build()));
       run(0, "ctl", "columnar", "set", "1", "--table=shop.notes", pd);
-      client.await(client.await(client.tables().renameTable("shop.notes", "shop.memos")).done());
+      client.await(
+          client.await(client.tables().alter().renameTable("shop.notes", "shop.memos")).done());
       assertThat(run(0, "ctl", "columnar", pd))
           .containsPattern("all +1 +all data")
           .containsPattern("table-shop.notes +1 +shop.memos");
 
-      client.await(client.await(client.tables().truncate("shop.memos")).done());
+      client.await(client.await(client.tables().alter().truncate("shop.memos")).done());
       assertThat(run(0, "ctl", "columnar", pd)).containsPattern("table-shop.notes +1 +nothing: ");
     }
   }

@@ -3,7 +3,7 @@ package io.arrowraft.cli;
 import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.cli.store.BackupGauges;
 import io.arrowraft.dashboard.main.DashboardExtension;
-import io.arrowraft.embedded.HostedServices;
+import io.arrowraft.hosted.HostedServices;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.server.main.StoreProcess;

@@ -3,7 +3,7 @@ package io.arrowraft.cli;
 import static io.arrowraft.cli.Commands.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import java.io.IOException;

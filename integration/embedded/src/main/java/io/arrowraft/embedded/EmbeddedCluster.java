@@ -8,6 +8,7 @@ import io.arrowraft.config.JvmSizes;
 import io.arrowraft.config.MachineResources;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.config.TlsSettings;
+import io.arrowraft.hosted.HostedServices;
 import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.pd.main.PdExtension;
 import io.arrowraft.pd.main.PdProcess;

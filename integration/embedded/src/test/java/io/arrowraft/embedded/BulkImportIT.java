@@ -3,21 +3,22 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.bulk.PairSource;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.hosted.HostedServices;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.bulk.PairSource;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.DataType;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -87,7 +88,7 @@ class BulkImportIT {
 
     long count =
         client.await(
-            table.importRows(rows(table, numbers()), SLICES.ofSortedPairs(), progress::add));
+            table.bulk().importRows(rows(table, numbers()), SLICES.ofSortedPairs(), progress::add));
 
     assertThat(count).isEqualTo(ROWS);
     assertThat(progress).isSorted().endsWith((long) ROWS).hasSizeGreaterThan(3);
@@ -106,7 +107,7 @@ class BulkImportIT {
             table.row(4L, "d"),
             Row.of(reversed, "e", 5L));
 
-    client.await(table.importRows(rows.iterator(), SLICES.ofSortedPairs(), done -> {}));
+    client.await(table.bulk().importRows(rows.iterator(), SLICES.ofSortedPairs(), done -> {}));
 
     assertThat(names(table)).containsExactly("a", "b", "c", "d", "e");
   }
@@ -132,7 +133,7 @@ class BulkImportIT {
         AsyncClient own = AsyncClient.connect(single.clientOptions())) {
       TableHandle table = table(own, "split", true);
 
-      own.await(table.importRows(rows(table, numbers()), regionPerSlice, done -> {}));
+      own.await(table.bulk().importRows(rows(table, numbers()), regionPerSlice, done -> {}));
 
       assertThat(meters.get().get("arrowraft_import_staged_files_total").counter().count())
           .isGreaterThan(3)
@@ -148,7 +149,9 @@ class BulkImportIT {
 
     long count =
         client.await(
-            table.importRows(rows(table, numbers), SLICES.withSortBytes(200_000), done -> {}));
+            table
+                .bulk()
+                .importRows(rows(table, numbers), SLICES.withSortBytes(200_000), done -> {}));
 
     assertThat(count).isEqualTo(ROWS);
     assertThat(names(table)).isEqualTo(numbers().stream().map(BulkImportIT::name).toList());
@@ -158,7 +161,7 @@ class BulkImportIT {
   void preservesRowOrderWithoutPrimaryKey() {
     TableHandle table = table("hidden", false);
 
-    client.await(table.importRows(rows(table, numbers()), SLICES, done -> {}));
+    client.await(table.bulk().importRows(rows(table, numbers()), SLICES, done -> {}));
 
     assertThat(names(table)).isEqualTo(numbers().stream().map(BulkImportIT::name).toList());
   }
@@ -166,7 +169,7 @@ class BulkImportIT {
   @Test
   void transactionsCanModifyImportedRows() {
     TableHandle table = table("changed", true);
-    client.await(table.importRows(rows(table, List.of(1, 2, 3)), SLICES, done -> {}));
+    client.await(table.bulk().importRows(rows(table, List.of(1, 2, 3)), SLICES, done -> {}));
 
     client.transact(
         transaction -> {
@@ -191,7 +194,8 @@ class BulkImportIT {
         client.tables().handle(client.await(client.tables().createTable(definition)));
 
     long count =
-        client.await(table.importRows(rows(table, numbers()), SLICES.ofSortedPairs(), done -> {}));
+        client.await(
+            table.bulk().importRows(rows(table, numbers()), SLICES.ofSortedPairs(), done -> {}));
 
     assertThat(count).isEqualTo(ROWS);
     assertThat(names(table)).hasSize(ROWS);
@@ -213,7 +217,8 @@ class BulkImportIT {
         client.tables().handle(client.await(client.tables().createTable(definition)));
     List<Row> rows = List.of(table.row(1L, "same"), table.row(2L, "same"));
 
-    assertThatThrownBy(() -> client.await(table.importRows(rows.iterator(), SLICES, done -> {})))
+    assertThatThrownBy(
+            () -> client.await(table.bulk().importRows(rows.iterator(), SLICES, done -> {})))
         .isInstanceOfSatisfying(
             InvalidRequestException.class,
             error -> assertThat(error.code()).isEqualTo(ErrorCode.KEY_EXISTS));
@@ -225,10 +230,13 @@ class BulkImportIT {
     List<CompletableFuture<Void>> splits = new CopyOnWriteArrayList<>();
 
     client.await(
-        table.importRows(
-            rows(table, numbers()),
-            SLICES.ofSortedPairs(),
-            done -> splits.add(client.split(KeySpace.TRANSACTIONAL, List.of(keyOf(table, done))))));
+        table
+            .bulk()
+            .importRows(
+                rows(table, numbers()),
+                SLICES.ofSortedPairs(),
+                done ->
+                    splits.add(client.split(KeySpace.TRANSACTIONAL, List.of(keyOf(table, done))))));
     splits.forEach(client::await);
 
     assertThat(splits.size()).isGreaterThan(3);
@@ -238,10 +246,11 @@ class BulkImportIT {
   @Test
   void rejectsNonEmptyTable() {
     TableHandle table = table("full", true);
-    client.await(table.importRows(rows(table, List.of(1)), SLICES, done -> {}));
+    client.await(table.bulk().importRows(rows(table, List.of(1)), SLICES, done -> {}));
 
     assertThatThrownBy(
-            () -> client.await(table.importRows(rows(table, List.of(2)), SLICES, done -> {})))
+            () ->
+                client.await(table.bulk().importRows(rows(table, List.of(2)), SLICES, done -> {})))
         .isInstanceOfSatisfying(
             InvalidRequestException.class,
             error -> assertThat(error.code()).isEqualTo(ErrorCode.KEY_EXISTS));
@@ -253,7 +262,9 @@ class BulkImportIT {
     TableHandle table = table("twice", true);
 
     assertThatThrownBy(
-            () -> client.await(table.importRows(rows(table, List.of(5, 7, 5)), SLICES, done -> {})))
+            () ->
+                client.await(
+                    table.bulk().importRows(rows(table, List.of(5, 7, 5)), SLICES, done -> {})))
         .isInstanceOfSatisfying(
             InvalidRequestException.class,
             error -> assertThat(error.code()).isEqualTo(ErrorCode.KEY_EXISTS));
@@ -266,8 +277,10 @@ class BulkImportIT {
     assertThatThrownBy(
             () ->
                 client.await(
-                    table.importRows(
-                        rows(table, List.of(5, 3)), SLICES.ofSortedPairs(), done -> {})))
+                    table
+                        .bulk()
+                        .importRows(
+                            rows(table, List.of(5, 3)), SLICES.ofSortedPairs(), done -> {})))
         .isInstanceOf(InvalidRequestException.class)
         .hasMessageContaining("not in ascending order");
   }
@@ -278,21 +291,23 @@ class BulkImportIT {
     CompletableFuture<Void> started = new CompletableFuture<>();
     Iterator<Integer> endless = IntStream.iterate(1, i -> i + 1).iterator();
     CompletableFuture<Long> loading =
-        table.importRows(
-            new Iterator<>() {
-              @Override
-              public boolean hasNext() {
-                return true;
-              }
+        table
+            .bulk()
+            .importRows(
+                new Iterator<>() {
+                  @Override
+                  public boolean hasNext() {
+                    return true;
+                  }
 
-              @Override
-              public Row next() {
-                int number = endless.next();
-                return table.row((long) number, name(number));
-              }
-            },
-            SLICES.ofSortedPairs(),
-            done -> started.complete(null));
+                  @Override
+                  public Row next() {
+                    int number = endless.next();
+                    return table.row((long) number, name(number));
+                  }
+                },
+                SLICES.ofSortedPairs(),
+                done -> started.complete(null));
     client.await(started);
 
     loading.cancel(true);
@@ -305,12 +320,13 @@ class BulkImportIT {
   void resumedImportWritesEachRowOnce() {
     TableHandle table = table("resumed", true);
     List<Integer> half = numbers().subList(0, ROWS / 2);
-    client.await(table.importRows(rows(table, half), SLICES.ofSortedPairs(), done -> {}));
+    client.await(table.bulk().importRows(rows(table, half), SLICES.ofSortedPairs(), done -> {}));
 
     long count =
         client.await(
-            table.importRows(
-                rows(table, numbers()), SLICES.ofSortedPairs().resuming(), done -> {}));
+            table
+                .bulk()
+                .importRows(rows(table, numbers()), SLICES.ofSortedPairs().resuming(), done -> {}));
 
     assertThat(count).isEqualTo(ROWS);
     assertThat(names(table)).isEqualTo(numbers().stream().map(BulkImportIT::name).toList());
@@ -323,7 +339,9 @@ class BulkImportIT {
     assertThatThrownBy(
             () ->
                 client.await(
-                    table.importRows(rows(table, List.of(1)), SLICES.resuming(), done -> {})))
+                    table
+                        .bulk()
+                        .importRows(rows(table, List.of(1)), SLICES.resuming(), done -> {})))
         .isInstanceOf(InvalidRequestException.class)
         .hasMessageContaining("Cannot resume");
   }
@@ -334,10 +352,12 @@ class BulkImportIT {
     List<String> serviceSafePoints = new CopyOnWriteArrayList<>();
 
     client.await(
-        table.importRows(
-            rows(table, numbers()),
-            SLICES.ofSortedPairs(),
-            done -> serviceSafePoints.add(serviceSafePoints())));
+        table
+            .bulk()
+            .importRows(
+                rows(table, numbers()),
+                SLICES.ofSortedPairs(),
+                done -> serviceSafePoints.add(serviceSafePoints())));
 
     assertThat(serviceSafePoints).isNotEmpty().allMatch(each -> each.contains("\"import-"));
     long until = System.nanoTime() + Duration.ofSeconds(60).toNanos();
@@ -363,11 +383,14 @@ class BulkImportIT {
         };
     List<Supplier<CompletableFuture<Long>>> loads =
         List.of(
-            () -> table.importRows(failing, SLICES.ofSortedPairs(), done -> {}),
-            () -> table.importRows(failing, SLICES, done -> {}),
-            () -> table.load(failing, LoadOptions.defaults(), done -> {}),
-            () -> table.importRows(rows(table, List.of(1)), SLICES, failingProgress),
-            () -> table.load(rows(table, List.of(2)), LoadOptions.defaults(), failingProgress));
+            () -> table.bulk().importRows(failing, SLICES.ofSortedPairs(), done -> {}),
+            () -> table.bulk().importRows(failing, SLICES, done -> {}),
+            () -> table.bulk().load(failing, LoadOptions.defaults(), done -> {}),
+            () -> table.bulk().importRows(rows(table, List.of(1)), SLICES, failingProgress),
+            () ->
+                table
+                    .bulk()
+                    .load(rows(table, List.of(2)), LoadOptions.defaults(), failingProgress));
 
     for (Supplier<CompletableFuture<Long>> load : loads) {
       assertThat(load.get())
@@ -446,7 +469,8 @@ class BulkImportIT {
   }
 
   private static Bytes keyOf(TableHandle table, long id) {
-    return Bytes.wrap(io.arrowraft.table.TableKeys.rowKey(table.schema(), new Object[] {id}, 0));
+    return Bytes.wrap(
+        io.arrowraft.table.row.TableKeys.rowKey(table.schema(), new Object[] {id}, 0));
   }
 
   private static List<Integer> numbers() {

@@ -3,24 +3,24 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.catalog.change.ForgedJobs;
+import io.arrowraft.catalog.record.DelegatedCalls;
+import io.arrowraft.catalog.record.MetaCounter;
+import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.bulk.PairSource;
-import io.arrowraft.client.internal.table.change.ForgedJobs;
-import io.arrowraft.client.internal.table.schema.DelegatedCalls;
-import io.arrowraft.client.internal.table.schema.MetaCounter;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.bulk.PairSource;
 import io.arrowraft.proto.kvrpcpb.Mutation;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
-import io.arrowraft.table.SchemaStep;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -75,10 +75,7 @@ abstract class CatalogGrantCases extends GrantCases {
     TableName name = new TableName("old", "t");
     long start = now().value();
     long commit = now().value();
-    long id =
-        client.transact(
-            transaction ->
-                client.await(DelegatedCalls.takeTableId(client.transactions(), transaction, name)));
+    long id = client.await(DelegatedCalls.takeTableId(client.transactions(), name));
     TableSchema schema = SchemaStep.settled(secret, id, name);
     ByteString key = wire(MetaKeys.table(name));
     call(
@@ -111,11 +108,8 @@ abstract class CatalogGrantCases extends GrantCases {
     grant("imported", "", ALL);
     Timestamp before = now();
     long staged =
-        client.transact(
-            transaction ->
-                client.await(
-                    DelegatedCalls.takeTableId(
-                        client.transactions(), transaction, new TableName("imported", "new"))));
+        client.await(
+            DelegatedCalls.takeTableId(client.transactions(), new TableName("imported", "new")));
     Bytes key = Bytes.wrap(TableKeys.rowKey(staged, 1));
     PairSource pairs = PairSource.of(List.of(new KeyValue(key, KEY)).iterator());
     client.await(
@@ -144,9 +138,14 @@ abstract class CatalogGrantCases extends GrantCases {
   @Test
   void userCannotDisguiseAnotherChangeAsATruncation() {
     grant("hr", "", "DELETE");
-    // A store would roll this job back by removing index 1, which requires ALTER.
-    Bytes job = ForgedJobs.truncationRollingBack(999_999, secret, 1);
-
-    assertDenied(() -> write(transaction -> transaction.put(MetaKeys.job(999_999), job)), "ADMIN");
+    // A store would roll this job back by removing hidden indexes, which requires ALTER.
+    assertDenied(
+        () ->
+            write(
+                transaction -> {
+                  long id = transaction.timestamp().value();
+                  transaction.put(MetaKeys.job(id), ForgedJobs.truncationRollingBack(id, secret));
+                }),
+        "ADMIN");
   }
 }

@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.lease.SchemaLease;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.schema.SchemaLease;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportOptions;
 import io.arrowraft.proto.etcdserverpb.DeleteRangeRequest;
 import io.arrowraft.proto.etcdserverpb.KVGrpc;
 import io.arrowraft.rpc.RpcMethods;
@@ -24,7 +24,7 @@ import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,13 +144,13 @@ class ClientRoleIT {
 
   @Test
   void clientImportsTruncatesAndDropsTablesAndReclaimsTheirKeys() {
-    client.await(client.tables().createNamespace("shop"));
+    client.await(client.tables().namespaces().create("shop"));
     KeyRange dropped = importTable("shop.dropped");
     KeyRange truncated = importTable("shop.truncated");
     KeyRange kept = importTable("shop.kept");
 
     client.await(client.tables().dropTable("shop.dropped"));
-    client.await(client.await(client.tables().truncate("shop.truncated")).done());
+    client.await(client.await(client.tables().alter().truncate("shop.truncated")).done());
     assertThat(client.await(client.tables().changes().reclaim())).isEqualTo(2);
     assertThat(keysIn(dropped)).isEqualTo(ROWS);
     Timestamp afterLease =
@@ -215,12 +215,14 @@ class ClientRoleIT {
                     .build()));
     TableHandle table = client.await(client.tables().open(name));
     client.await(
-        table.importRows(
-            LongStream.range(0, ROWS)
-                .mapToObj(id -> Row.builder().set("id", id).build())
-                .iterator(),
-            ImportOptions.defaults(),
-            done -> {}));
+        table
+            .bulk()
+            .importRows(
+                LongStream.range(0, ROWS)
+                    .mapToObj(id -> Row.builder().set("id", id).build())
+                    .iterator(),
+                ImportOptions.defaults(),
+                done -> {}));
     return KeyRange.prefix(TableKeys.tablePrefix(table.schema().tableId()));
   }
 

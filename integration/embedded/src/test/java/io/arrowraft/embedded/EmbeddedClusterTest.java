@@ -2,11 +2,11 @@ package io.arrowraft.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.CommitModes;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

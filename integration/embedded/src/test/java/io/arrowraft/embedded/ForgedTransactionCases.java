@@ -2,18 +2,18 @@ package io.arrowraft.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.Table;
 import io.arrowraft.client.data.Row;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ChangeRange;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ChangeRange;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.proto.kvrpcpb.Mutation;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
 import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,16 +3,16 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.catalog.name.TableNames;
+import io.arrowraft.catalog.stage.TableRestore;
 import io.arrowraft.client.Table;
 import io.arrowraft.client.data.Row;
-import io.arrowraft.client.internal.bulk.ImportMarker;
-import io.arrowraft.client.internal.keyvalue.ChangeRange;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.TableNames;
-import io.arrowraft.client.internal.table.TableRestore;
-import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportMarker;
+import io.arrowraft.kv.keyvalue.ChangeRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.kvrpcpb.MvccGetByKeyRequest;
 import io.arrowraft.proto.kvrpcpb.MvccGetByStartTsRequest;
@@ -195,6 +195,7 @@ abstract class PrivilegeCases extends GrantCases {
         client.await(
             client
                 .tables()
+                .stages()
                 .restore(
                     TableNames.parse("ddl.u"), before, Optional.empty(), NameMatching.EXACT))) {
       assertThat(client.await(restore.run())).isEqualTo(2);

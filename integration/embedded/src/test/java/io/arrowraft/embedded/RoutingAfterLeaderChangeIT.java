@@ -3,11 +3,11 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.RoutingException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

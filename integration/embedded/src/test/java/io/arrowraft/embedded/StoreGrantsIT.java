@@ -5,9 +5,9 @@ import static io.arrowraft.embedded.GrantCases.STALENESS;
 import static io.arrowraft.embedded.GrantCases.assertDenied;
 import static io.arrowraft.embedded.GrantCases.create;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.runtime.security.Role;

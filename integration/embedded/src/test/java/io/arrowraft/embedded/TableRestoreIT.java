@@ -3,23 +3,23 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.record.StreamMarkers;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.catalog.stage.TableRestore;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.TableRestore;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.table.schema.NameMatching;
-import io.arrowraft.client.internal.table.schema.StreamMarkers;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import java.nio.file.Path;
@@ -68,17 +68,17 @@ class TableRestoreIT {
     var other = TableDefinition.named(name).required("x", DataType.BIGINT).build();
     switch (mistake) {
       case "delete" -> client.await(table.autoCommit().delete(1L));
-      case "truncate" -> finish(client.tables().truncate(name));
+      case "truncate" -> finish(client.tables().alter().truncate(name));
       case "drop" -> client.await(client.tables().dropTable(name));
-      case "replace" -> finish(client.tables().replaceTable(other));
-      case "rename" -> finish(client.tables().renameTable(name, name + "d"));
+      case "replace" -> finish(client.tables().alter().replaceTable(other));
+      case "rename" -> finish(client.tables().alter().renameTable(name, name + "d"));
       case "recreate" -> {
         client.await(client.tables().dropTable(name));
         client.await(client.tables().createTable(other));
       }
       default -> {
-        finish(client.tables().dropIndex(name, "by_mail"));
-        finish(client.tables().dropColumn(name, "mail"));
+        finish(client.tables().alter().dropIndex(name, "by_mail"));
+        finish(client.tables().alter().dropColumn(name, "mail"));
       }
     }
 
@@ -143,7 +143,7 @@ class TableRestoreIT {
     client.await(table.autoCommit().delete(1L));
 
     try (TableRestore restore = prepare("undo.kept", before, Optional.empty())) {
-      finish(client.tables().dropIndex("undo.kept", "by_mail"));
+      finish(client.tables().alter().dropIndex("undo.kept", "by_mail"));
       assertFails(() -> client.await(restore.run()), ErrorCode.SCHEMA_CHANGED);
     }
     TableRestore cancelled = prepare("undo.kept", before, Optional.empty());
@@ -210,6 +210,7 @@ class TableRestoreIT {
     return client.await(
         client
             .tables()
+            .stages()
             .restore(
                 TableName.parse(name),
                 at,

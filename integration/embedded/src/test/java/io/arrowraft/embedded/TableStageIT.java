@@ -3,24 +3,24 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.lease.SchemaLease;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.catalog.stage.StageWriter;
+import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.bulk.PairSource;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.StageWriter;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.TableStage;
-import io.arrowraft.client.internal.table.schema.SchemaLease;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.bulk.PairSource;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.proto.importsst.MultiIngestRequest;
 import io.arrowraft.proto.ingest.CopyToReplicasRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
@@ -39,8 +39,8 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaState;
-import io.arrowraft.table.TableKeyFormatter;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeyFormatter;
+import io.arrowraft.table.row.TableKeys;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,6 +154,7 @@ class TableStageIT {
     return client.await(
         client
             .tables()
+            .stages()
             .stage(
                 TableDefinition.named("staged." + name)
                     .required("id", DataType.BIGINT)
@@ -170,7 +171,7 @@ class TableStageIT {
    */
   private static CompletableFuture<List<Long>> write(
       AsyncClient by, TableStage stage, long from, String mark, int size) {
-    StageWriter writer = by.tables().stageWriter(stage.state(), 1 << 20);
+    StageWriter writer = by.tables().stages().stageWriter(stage.state(), 1 << 20);
     for (int i = 99; i >= 0; i--) {
       by.await(writer.add(from + i, mark + i, "x".repeat(size)));
     }
@@ -295,7 +296,7 @@ class TableStageIT {
   private TableStage replacementOf(String name) {
     TableStage first = stage(name);
     create(first, client.await(write(client, first, 0, "good", TRANSACTIONS)));
-    TableStage second = client.await(client.tables().stageLike(first.schema()));
+    TableStage second = client.await(client.tables().stages().stageLike(first.schema()));
     client.await(second.seal(client.await(write(client, second, 0, "other", TRANSACTIONS))));
     return second;
   }
@@ -353,7 +354,7 @@ class TableStageIT {
   void reclaimsUnpublishedStageAndKeepsExistingTableWritable() {
     TableStage first = stage("kept");
     create(first, client.await(write(client, first, 0, "good", FILES)));
-    TableStage second = client.await(client.tables().stageLike(first.schema()));
+    TableStage second = client.await(client.tables().stages().stageLike(first.schema()));
     client.await(second.seal(client.await(write(client, second, 0, "other", FILES))));
     client.await(client.tables().changes().reclaim());
 

@@ -3,25 +3,25 @@ package io.arrowraft.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.keyvalue.ScanRange;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.CommitModes;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.keyvalue.ScanRange;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,6 +158,7 @@ class TableTransactionsTest {
           client.await(
               client
                   .tables()
+                  .alter()
                   .addIndex(PEOPLE, new IndexDefinition("by_city", false, List.of("city"))));
       int written = 0;
       while (!job.done().isDone()) {

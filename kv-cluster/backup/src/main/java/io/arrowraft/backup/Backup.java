@@ -1,10 +1,24 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.directory.BackupChain;
+import io.arrowraft.backup.directory.BackupDirectory;
+import io.arrowraft.backup.directory.BackupFolder;
+import io.arrowraft.backup.directory.BackupJob;
+import io.arrowraft.backup.directory.BackupSafePoints;
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.directory.Manifest;
+import io.arrowraft.backup.directory.SavedCatalog;
+import io.arrowraft.backup.format.BackupPart;
+import io.arrowraft.backup.format.Rewrites;
+import io.arrowraft.backup.job.BackupException;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.job.BackupOptions;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.backup.storage.StorageAddress;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.schema.MetaCounter;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.backup.task.TaskRunner;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.record.MetaCounter;
+import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;

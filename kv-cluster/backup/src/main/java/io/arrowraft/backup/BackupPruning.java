@@ -1,5 +1,11 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.directory.BackupChain;
+import io.arrowraft.backup.directory.BackupDirectory;
+import io.arrowraft.backup.directory.Manifest;
+import io.arrowraft.backup.log.LogFolder;
+import io.arrowraft.backup.log.LogState;
+import io.arrowraft.backup.log.LogWindow;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;

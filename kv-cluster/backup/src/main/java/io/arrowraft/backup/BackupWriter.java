@@ -1,11 +1,20 @@
 package io.arrowraft.backup;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.backup.directory.Manifest;
+import io.arrowraft.backup.format.BackupPart;
+import io.arrowraft.backup.format.ClusterReader;
+import io.arrowraft.backup.format.KeyDigest;
+import io.arrowraft.backup.format.PartId;
+import io.arrowraft.backup.format.Rewrites;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.task.BackupTask;
+import io.arrowraft.backup.task.TaskRunner;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,11 @@ package io.arrowraft.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.job.BackupOptions;
+import io.arrowraft.backup.job.RestoreOptions;
+import io.arrowraft.backup.restore.Restore;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.keys.Bytes;

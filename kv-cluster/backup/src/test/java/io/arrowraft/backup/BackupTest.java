@@ -3,28 +3,37 @@ package io.arrowraft.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.job.BackupOptions;
+import io.arrowraft.backup.job.RestoreOptions;
+import io.arrowraft.backup.job.RowFormat;
+import io.arrowraft.backup.restore.Restore;
+import io.arrowraft.catalog.Tables;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.record.SchemaRecords;
+import io.arrowraft.catalog.row.AutoCommit;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.bulk.PairSource;
-import io.arrowraft.client.internal.table.AutoCommit;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.Tables;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.bulk.PairSource;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.SchemaEvolutionState;
 import io.arrowraft.table.SchemaState;
-import io.arrowraft.table.SchemaStep;
+import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TableConstraint.ReferentialAction;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.Variant;
+import io.arrowraft.table.change.OnlineAlteration;
+import io.arrowraft.table.change.SchemaStep;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -116,6 +125,36 @@ class BackupTest extends BackupRestoreFixture {
     assertThat(source.rowsBy(copy, "by_owner", source.now()))
         .isEqualTo(source.rowsBy(accounts, "by_owner", first.timestamp()));
     assertThat(total(source.rows(copy))).isEqualTo(BackupBankWorkload.TOTAL);
+  }
+
+  @Test
+  void restoredChildKeepsItsForeignKeyAndItsCollation() {
+    DataType code = DataType.parse("STRING COLLATE UTF8MB4_GENERAL_CI");
+    TableHandle parents =
+        source.create(TableDefinition.named("f.parents").required("code", code).primaryKey("code"));
+    TableHandle children =
+        source.create(
+            TableDefinition.named("f.children")
+                .required("code", code)
+                .primaryKey("code")
+                .constraint(
+                    TableConstraint.foreignKey(
+                            "fk", List.of("code"), TableName.parse("f.parents"), List.of("code"))
+                        .enforced(ReferentialAction.RESTRICT, ReferentialAction.RESTRICT)));
+    source.await(parents.autoCommit().insert(parents.row("a")));
+    source.await(children.autoCommit().insert(children.row("Á")));
+    backup();
+    RestoreOptions child = NEWEST.withTables(List.of(TableName.parse("f.children")));
+    assertThatThrownBy(() -> restore(child, BackupListener.SILENT)).hasMessageContaining("fk");
+    target.clear();
+    restore();
+
+    target.await(target.client().tables().dropTable("f.children"));
+    restore(child, BackupListener.SILENT);
+
+    assertThat(target.rows("f.children")).map(Row::values).containsExactly(List.of("Á"));
+    assertThatThrownBy(() -> target.await(target.open("f.parents").autoCommit().delete("A")))
+        .hasMessageContaining("CONSTRAINT `fk`");
   }
 
   private static long total(List<Row> accounts) {
@@ -220,7 +259,8 @@ class BackupTest extends BackupRestoreFixture {
             new SchemaEdit.DropField(parent, "gone"),
             new SchemaEdit.AddField(parent, "gone", DataType.DATE, Optional.of("again")),
             new SchemaEdit.EditField(parent, new SchemaEdit.MoveColumn("doc", Optional.empty())));
-    source.await(source.client().tables().edit("types.nested", edits).thenCompose(SchemaJob::done));
+    source.await(
+        source.client().tables().alter().edit("types.nested", edits).thenCompose(SchemaJob::done));
     BackupSummary last = backup(parquet, BackupListener.SILENT);
 
     assertThat(restore().rows()).isEqualTo(5);
@@ -230,30 +270,34 @@ class BackupTest extends BackupRestoreFixture {
   @Test
   void incrementalBackupReflectsSchemaChanges() throws IOException {
     Tables tables = source.client().tables();
-    source.await(tables.createNamespace("empty", Map.of("comment", "kept")));
+    source.await(tables.namespaces().create("empty", Map.of("comment", "kept")));
     Stream.of("dropped", "truncated", "replaced", "renamed")
         .forEach(name -> source.numbers("ddl." + name, 20));
     backup();
     source.await(tables.dropTable("ddl.dropped"));
     List.of(
-            tables.truncate("ddl.truncated"),
-            tables.renameTable("ddl.renamed", "ddl.other"),
-            tables.replaceTable(
-                TableDefinition.named("ddl.replaced").column("day", DataType.DATE).build()))
+            tables.alter().truncate("ddl.truncated"),
+            tables.alter().renameTable("ddl.renamed", "ddl.other"),
+            tables
+                .alter()
+                .replaceTable(
+                    TableDefinition.named("ddl.replaced").column("day", DataType.DATE).build()))
         .forEach(job -> source.await(source.await(job).done()));
     TableHandle truncated = source.open("ddl.truncated");
     source.await(
-        truncated.importRows(
-            List.of(truncated.row(77L, "imported")).iterator(),
-            ImportOptions.defaults(),
-            rows -> {}));
+        truncated
+            .bulk()
+            .importRows(
+                List.of(truncated.row(77L, "imported")).iterator(),
+                ImportOptions.defaults(),
+                rows -> {}));
     BackupSummary last = backup();
 
     assertThat(files("backup-000002")).singleElement().asString().contains("ddl.truncated");
     assertThat(restore().rows()).isEqualTo(21);
     assertRestoredAsOf(last.timestamp());
     assertThat(target.open("ddl.replaced").schema().column("day")).isPresent();
-    assertThat(target.await(target.client().tables().namespace("empty")))
+    assertThat(target.await(target.client().tables().namespaces().properties("empty")))
         .containsEntry("comment", "kept");
   }
 
@@ -261,9 +305,15 @@ class BackupTest extends BackupRestoreFixture {
   void omitsColumnsAndIndexesThatAreBeingAdded() {
     TableSchema schema = source.numbers("changing.numbers", 3).schema();
     TableSchema changing =
-        SchemaStep.addColumns(
-            SchemaStep.addIndex(schema, "half", false, List.of("text")),
-            List.of(Column.of(1, "more", DataType.DATE, true)));
+        OnlineAlteration.of(
+                schema,
+                2,
+                0,
+                table ->
+                    SchemaStep.addColumns(
+                        SchemaStep.addIndex(table, "half", false, List.of("text")),
+                        List.of(Column.of(1, "more", DataType.DATE, true))))
+            .prepared(SchemaState.DELETE_ONLY);
     source.put(
         Map.of(
             MetaKeys.table(schema.tableName()),

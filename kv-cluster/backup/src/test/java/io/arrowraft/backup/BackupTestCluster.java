@@ -1,16 +1,18 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.restore.Restore;
+import io.arrowraft.backup.task.BackupTaskService;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.StoredRow;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.StoredRow;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
-import io.arrowraft.embedded.HostedServices;
+import io.arrowraft.hosted.HostedServices;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
@@ -121,7 +123,7 @@ record BackupTestCluster(EmbeddedCluster cluster, AsyncClient client) implements
   /** Removes all data. */
   void clear() {
     Restore.abort(client);
-    await(client.tables().namespaces())
+    await(client.tables().namespaces().list())
         .forEach(name -> await(client.tables().dropNamespaceWithTables(name)));
     client.transact(
         transaction -> {

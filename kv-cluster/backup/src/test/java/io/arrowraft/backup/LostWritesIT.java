@@ -3,20 +3,24 @@ package io.arrowraft.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.log.PointInTime;
+import io.arrowraft.backup.restore.Restore;
 import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.record.SchemaRecords;
+import io.arrowraft.catalog.recovery.CounterRepair;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.catalog.stage.TableRestore;
+import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.CounterRepair;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.TableRestore;
-import io.arrowraft.client.internal.table.TableStage;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.table.schema.NameMatching;
-import io.arrowraft.client.internal.table.schema.SchemaRecords;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -27,10 +31,9 @@ import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.SchemaState;
-import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.change.SchemaStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,7 +166,8 @@ class LostWritesIT extends BackupRestoreFixture {
     assertThatThrownBy(() -> insert(client, tables.get(0)))
         .hasMessageContaining("Cannot allocate an id");
 
-    CounterRepair repair = new CounterRepair(client.transactions(), client::await);
+    CounterRepair repair =
+        new CounterRepair(client.transactions(), client.tables().records(), client::await);
     assertThat(repair.run(table -> {})).isTrue();
     assertThat(repair.run(table -> {})).isFalse();
     assertThat(client.await(client.tables().createTable(created)).tableId())
@@ -225,6 +229,7 @@ class LostWritesIT extends BackupRestoreFixture {
         client.await(
             client
                 .tables()
+                .stages()
                 .restore(before.tableName(), unrepaired, Optional.of(copy), NameMatching.EXACT))) {
       client.await(restore.run());
     }
@@ -254,7 +259,8 @@ class LostWritesIT extends BackupRestoreFixture {
 
   @Test
   void rejectsStagingTableThatWasWrittenDuringRecovery() {
-    TableStage stage = client.await(client.tables().stage(withText("shop.staged").build()));
+    TableStage stage =
+        client.await(client.tables().stages().stage(withText("shop.staged").build()));
     recover();
     try {
       assertThatThrownBy(() -> client.await(stage.seal(List.of())))
@@ -265,8 +271,7 @@ class LostWritesIT extends BackupRestoreFixture {
   }
 
   private static TableSchema withColumn(TableSchema table, Column column) {
-    return SchemaStep.columns(
-        SchemaStep.addColumns(table, List.of(column)), List.of(column.name()), SchemaState.PUBLIC);
+    return SchemaStep.addColumns(table, List.of(column));
   }
 
   private void publish(TableSchema table) {
@@ -291,7 +296,8 @@ class LostWritesIT extends BackupRestoreFixture {
   }
 
   private void repair() {
-    new CounterRepair(client.transactions(), client::await).run(table -> {});
+    new CounterRepair(client.transactions(), client.tables().records(), client::await)
+        .run(table -> {});
   }
 
   private BackupSummary run(BackupListener listener) throws IOException {

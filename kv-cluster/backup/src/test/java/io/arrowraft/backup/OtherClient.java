@@ -3,11 +3,11 @@ package io.arrowraft.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.RegionRequest;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.region.RegionRequest;
 import io.arrowraft.proto.importsst.ImportSSTGrpc;
 import io.arrowraft.proto.importsst.IngestResponse;
 import io.arrowraft.proto.importsst.MultiIngestRequest;

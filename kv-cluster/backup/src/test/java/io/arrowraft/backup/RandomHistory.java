@@ -1,31 +1,31 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.catalog.Tables;
+import io.arrowraft.catalog.change.SchemaChange;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.catalog.record.MetaCounter;
+import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.catalog.stage.StageWriter;
+import io.arrowraft.catalog.stage.TableRestore;
+import io.arrowraft.catalog.stage.TableStage;
+import io.arrowraft.catalog.user.UserAccount;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.StageWriter;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.TableRestore;
-import io.arrowraft.client.internal.table.TableStage;
-import io.arrowraft.client.internal.table.Tables;
-import io.arrowraft.client.internal.table.UserAccount;
-import io.arrowraft.client.internal.table.ViewDefinition;
-import io.arrowraft.client.internal.table.change.SchemaChange;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.table.schema.MetaCounter;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.table.schema.NameMatching;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.SchemaStep;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.row.TableKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -100,8 +100,8 @@ final class RandomHistory {
     TableName parsed = TableName.parse(name);
     switch (random.nextInt(16)) {
       case 0 -> cluster.await(tables.dropTable(name));
-      case 1 -> finish(tables.truncate(name));
-      case 2 -> finish(tables.renameTable(name, "random.t" + names++));
+      case 1 -> finish(tables.alter().truncate(name));
+      case 2 -> finish(tables.alter().renameTable(name, "random.t" + names++));
       case 3, 4 ->
           finish(
               tables
@@ -114,14 +114,16 @@ final class RandomHistory {
       case 5 ->
           finish(
               table.schema().column("extra").isPresent()
-                  ? tables.dropColumn(name, "extra")
-                  : tables.addColumn(
-                      name,
-                      definition().column("extra", DataType.BIGINT).build().columns().get(2)));
+                  ? tables.alter().dropColumn(name, "extra")
+                  : tables
+                      .alter()
+                      .addColumn(
+                          name,
+                          definition().column("extra", DataType.BIGINT).build().columns().get(2)));
       case 6 -> stage(table.schema());
       case 7 -> {
         var rows = LongStream.range(0, IDS).mapToObj(this::row).toList().iterator();
-        var running = create().importRows(rows, ImportOptions.defaults(), n -> {});
+        var running = create().bulk().importRows(rows, ImportOptions.defaults(), n -> {});
         interruption.run();
         cluster.await(running);
       }
@@ -129,7 +131,8 @@ final class RandomHistory {
         Timestamp before = cluster.now();
         write(table);
         try (TableRestore restore =
-            cluster.await(tables.restore(parsed, before, Optional.empty(), NameMatching.EXACT))) {
+            cluster.await(
+                tables.stages().restore(parsed, before, Optional.empty(), NameMatching.EXACT))) {
           cluster.await(restore.run());
         }
       }
@@ -204,8 +207,8 @@ final class RandomHistory {
 
   /** Replaces a table with rows that are older than the log's checkpoint when they appear. */
   private void stage(TableSchema table) throws IOException {
-    TableStage stage = cluster.await(tables.stageLike(table));
-    StageWriter writer = tables.stageWriter(stage.state(), 1 << 20);
+    TableStage stage = cluster.await(tables.stages().stageLike(table));
+    StageWriter writer = tables.stages().stageWriter(stage.state(), 1 << 20);
     for (long id = 0; id < IDS; id++) {
       Object[] values = {id, "staged " + random.nextInt()};
       cluster.await(writer.add(Arrays.copyOf(values, table.columns().size())));

@@ -1,5 +1,6 @@
 package io.arrowraft.backup;
 
+import io.arrowraft.backup.job.BackupListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;

@@ -3,19 +3,29 @@ package io.arrowraft.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.backup.directory.BackupDirectory;
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.directory.Manifest;
+import io.arrowraft.backup.job.BackupException;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.job.BackupOptions;
+import io.arrowraft.backup.job.BackupTransfer;
+import io.arrowraft.backup.job.RestoreOptions;
+import io.arrowraft.backup.job.RowFormat;
+import io.arrowraft.backup.restore.Restore;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.backup.storage.StorageEncryption;
-import io.arrowraft.client.data.Row;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.BackupStatus;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.backup.task.BackupTaskService;
+import io.arrowraft.backup.task.TaskProtocol;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.BackupStatus;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
-import io.arrowraft.embedded.HostedServices;
-import io.arrowraft.keys.Bytes;
+import io.arrowraft.hosted.HostedServices;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.proto.backup.RunTaskRequest;
 import io.arrowraft.proto.backup.RunTaskResponse;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
@@ -249,9 +259,9 @@ class SharedStorageIT extends BackupRestoreFixture {
     assertRestoredAsOf(written.timestamp());
   }
 
-  /** The fixture is a Parquet backup and an incremental one from before backups supported S3. */
+  /** The fixture has format version 1, whose schemas are not Protocol Buffers. */
   @Test
-  void restoresBackupsOfAnEarlierRelease() throws IOException {
+  void rejectsBackupsOfAnEarlierFormat() throws IOException {
     try (var zip = new ZipInputStream(getClass().getResourceAsStream("version-1.zip"))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (!entry.isDirectory()) {
@@ -259,15 +269,9 @@ class SharedStorageIT extends BackupRestoreFixture {
         }
       }
     }
-    for (RestoreOptions options : List.of(NEWEST, RESTORE)) {
-      restore(options, BackupListener.SILENT);
-      assertThat(target.rowsBy("old.notes", "by_text", target.now()))
-          .map(Row::values)
-          .containsExactly(List.of(3L, "three"), List.of(2L, "two"));
-      assertThat(target.await(target.client().raw().get(Bytes.ofUtf8("raw"))))
-          .contains(Bytes.ofUtf8("value"));
-      target.clear();
-    }
+    assertThatThrownBy(() -> restore(NEWEST, BackupListener.SILENT))
+        .isInstanceOf(BackupException.class)
+        .hasMessageContaining("format version 1");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.RoutingException;
-import io.arrowraft.client.internal.GrpcClients;
 import io.arrowraft.client.options.ClientOptions;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -26,11 +26,11 @@ public final class Arrowraft {
    * @throws RoutingException if no member of the placement driver responds
    */
   public static Database connect(ClientOptions options) {
-    return new Database(GrpcClients.connect(options));
+    return new Database(AsyncClient.connect(options));
   }
 
   /** Same as {@link #connect(ClientOptions)}, and reports the client's metrics to a registry. */
   public static Database connect(ClientOptions options, MeterRegistry meters) {
-    return new Database(GrpcClients.connect(options, meters));
+    return new Database(AsyncClient.connect(options, meters));
   }
 }

@@ -1,14 +1,14 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.Tables;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.name.TableNames;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.table.TableNames;
-import io.arrowraft.client.internal.table.Tables;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint;
@@ -53,12 +53,12 @@ public final class Catalog {
 
   /** Returns the names of all namespaces, sorted. */
   public List<String> namespaces() {
-    return waits.read(tables::namespaces);
+    return waits.read(tables.namespaces()::list);
   }
 
   /** Creates a namespace. Returns false if it already exists. */
   public boolean createNamespace(String namespace) {
-    return waits.write(() -> tables.createNamespace(namespace));
+    return waits.write(() -> tables.namespaces().create(namespace));
   }
 
   /**
@@ -67,7 +67,7 @@ public final class Catalog {
    * @throws InvalidRequestException {@link ErrorCode#NAMESPACE_NOT_EMPTY} if it is not empty
    */
   public void dropNamespace(String namespace) {
-    waits.write(() -> tables.dropNamespace(namespace));
+    waits.write(() -> tables.namespaces().drop(namespace));
   }
 
   /** Returns the qualified names of all tables, sorted. */
@@ -130,12 +130,12 @@ public final class Catalog {
 
   /** Renames a table without moving its rows. A {@link Table} must be opened again afterwards. */
   public void renameTable(String table, String newName) {
-    change(() -> tables.renameTable(table, newName));
+    change(() -> tables.alter().renameTable(table, newName));
   }
 
   /** Removes all rows of a table atomically. */
   public void truncateTable(String table) {
-    change(() -> tables.truncate(table));
+    change(() -> tables.alter().truncate(table));
   }
 
   /** Adds a nullable column, which is NULL in the existing rows. */
@@ -145,27 +145,27 @@ public final class Catalog {
 
   /** Adds columns atomically. Existing rows return their defaults, or NULL. */
   public void addColumns(String table, ColumnDefinition... columns) {
-    change(() -> tables.addColumns(table, List.of(columns)));
+    change(() -> tables.alter().addColumns(table, List.of(columns)));
   }
 
   /** Drops a column that is not part of the primary key or of an index. */
   public void dropColumn(String table, String column) {
-    change(() -> tables.dropColumn(table, column));
+    change(() -> tables.alter().dropColumn(table, column));
   }
 
   /** Renames a column. */
   public void renameColumn(String table, String column, String newName) {
-    change(() -> tables.renameColumn(table, column, newName));
+    change(() -> tables.alter().renameColumn(table, column, newName));
   }
 
   /** Atomically changes the names, types, defaults, comments or properties of a table. */
   public void alterTable(String table, SchemaEdit... edits) {
-    change(() -> tables.edit(table, List.of(edits)));
+    change(() -> tables.alter().edit(table, List.of(edits)));
   }
 
   /** Adds a CHECK constraint, after verifying it for the existing rows, or a foreign key. */
   public void addConstraint(String table, TableConstraint constraint) {
-    change(() -> tables.addConstraint(table, constraint));
+    change(() -> tables.alter().addConstraint(table, constraint));
   }
 
   /** Drops a CHECK constraint or a foreign key. */
@@ -175,22 +175,24 @@ public final class Catalog {
 
   /** Makes a column NOT NULL. The change is rolled back if a row has NULL in it. */
   public void setNotNull(String table, String column) {
-    change(() -> tables.setNotNull(table, column));
+    change(() -> tables.alter().setNotNull(table, column));
   }
 
   /** Builds an index on the given columns. */
   public void addIndex(String table, String index, String... columns) {
-    change(() -> tables.addIndex(table, new IndexDefinition(index, false, List.of(columns))));
+    change(
+        () -> tables.alter().addIndex(table, new IndexDefinition(index, false, List.of(columns))));
   }
 
   /** Builds a unique index. The change is rolled back if two rows have the same non-NULL values. */
   public void addUniqueIndex(String table, String index, String... columns) {
-    change(() -> tables.addIndex(table, new IndexDefinition(index, true, List.of(columns))));
+    change(
+        () -> tables.alter().addIndex(table, new IndexDefinition(index, true, List.of(columns))));
   }
 
   /** Drops an index. */
   public void dropIndex(String table, String index) {
-    change(() -> tables.dropIndex(table, index));
+    change(() -> tables.alter().dropIndex(table, index));
   }
 
   /** Returns the unfinished schema changes of all clients, oldest first. */

@@ -1,9 +1,9 @@
 package io.arrowraft.client;
 
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.keyvalue.ScanRange;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.keyvalue.ScanRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

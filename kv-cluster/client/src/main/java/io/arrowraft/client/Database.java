@@ -1,17 +1,17 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.TransactionAbortedException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.ClusterTime;
-import io.arrowraft.client.internal.txn.TransactionMode;
-import io.arrowraft.client.internal.txn.WritableTransaction;
 import io.arrowraft.client.options.TransactionOptions;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.ClusterTime;
+import io.arrowraft.kv.txn.TransactionMode;
+import io.arrowraft.kv.txn.WritableTransaction;
 import java.time.Instant;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;

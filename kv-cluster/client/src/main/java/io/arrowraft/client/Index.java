@@ -1,8 +1,8 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.row.IndexHandle;
+import io.arrowraft.catalog.row.RowQuery;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.table.IndexHandle;
-import io.arrowraft.client.internal.table.RowQuery;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.arrowraft.client;
 
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.kv.bulk.ImportOptions;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.LongConsumer;

@@ -1,8 +1,8 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.RowQuery;
 import io.arrowraft.client.data.Row;
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.RowQuery;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
 import java.util.Optional;

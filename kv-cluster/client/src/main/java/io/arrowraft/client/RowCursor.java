@@ -1,8 +1,8 @@
 package io.arrowraft.client;
 
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.StoredRow;
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.StoredRow;
 import io.arrowraft.keys.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;

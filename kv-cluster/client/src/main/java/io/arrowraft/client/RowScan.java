@@ -1,9 +1,9 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.row.RowQuery;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.table.RowQuery;
 import io.arrowraft.client.options.LockWaitPolicy;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.TransactionAbortedException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.ServiceSafePoint;
-import io.arrowraft.client.internal.txn.SnapshotReader;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.ServiceSafePoint;
+import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.kv.txn.TransactionalReader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

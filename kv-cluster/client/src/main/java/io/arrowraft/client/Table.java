@@ -1,16 +1,16 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.ColumnName;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.internal.mapping.KeyArguments;
 import io.arrowraft.client.internal.mapping.RowMapping;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.options.LockWaitPolicy;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.table.TableSchema;
 import java.util.Collection;
 import java.util.List;
@@ -295,8 +295,8 @@ public final class Table<T> {
               current::forInsert,
               (rows, progress) ->
                   importing.isPresent()
-                      ? handle.importRows(rows, importing.get(), progress)
-                      : handle.load(rows, LoadOptions.defaults(), progress));
+                      ? handle.bulk().importRows(rows, importing.get(), progress)
+                      : handle.bulk().load(rows, LoadOptions.defaults(), progress));
         });
   }
 

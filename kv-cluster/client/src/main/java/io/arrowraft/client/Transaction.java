@@ -1,15 +1,15 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.TransactionAbortedException;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.txn.TransactionalReader;
-import io.arrowraft.client.internal.txn.WritableTransaction;
 import io.arrowraft.client.options.TransactionOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.kv.txn.WritableTransaction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -294,9 +294,9 @@ public final class Transaction extends ReadContext implements AutoCloseable {
 
   /** A state of one transaction's writes, to which that transaction can roll back. */
   public static final class Savepoint {
-    private final io.arrowraft.client.internal.txn.Savepoint position;
+    private final io.arrowraft.kv.txn.Savepoint position;
 
-    private Savepoint(io.arrowraft.client.internal.txn.Savepoint position) {
+    private Savepoint(io.arrowraft.kv.txn.Savepoint position) {
       this.position = position;
     }
   }

@@ -1,8 +1,8 @@
 package io.arrowraft.client;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.OutcomeUnknownException;
-import io.arrowraft.client.internal.AsyncClient;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

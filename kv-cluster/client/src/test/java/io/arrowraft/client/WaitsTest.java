@@ -3,15 +3,15 @@ package io.arrowraft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.RoutingException;
-import io.arrowraft.client.fake.FakeCluster;
-import io.arrowraft.client.fake.VirtualWorld;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.fake.FakeCluster;
+import io.arrowraft.kv.fake.VirtualWorld;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,10 +23,11 @@ class WaitsTest {
 
   private final VirtualWorld world = new VirtualWorld();
   private final AsyncClient client =
-      new FakeCluster(world)
-          .client(
-              ClientOptions.of(FakeCluster.PD_ADDRESS)
-                  .withTimeouts(Timeouts.defaults().withOperation(Duration.ofMillis(50))));
+      new AsyncClient(
+          world.environment(),
+          new FakeCluster(world),
+          ClientOptions.of(FakeCluster.PD_ADDRESS)
+              .withTimeouts(Timeouts.defaults().withOperation(Duration.ofMillis(50))));
   private final Database db = new Database(client);
 
   @Test

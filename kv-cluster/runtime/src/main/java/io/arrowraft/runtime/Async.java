@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Utilities for futures that follow this package's rules: explicit executors and injected time. */
@@ -123,5 +124,15 @@ public final class Async {
       current = current.getCause();
     }
     return current;
+  }
+
+  /** Runs an action for each item, each after the previous one has succeeded. */
+  public static <T> CompletableFuture<Void> forEach(
+      Iterable<T> items, Function<? super T, ? extends CompletionStage<?>> action) {
+    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    for (T item : items) {
+      done = done.thenCompose(previous -> action.apply(item).thenAccept(result -> {}));
+    }
+    return done;
   }
 }

@@ -1,5 +1,8 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
+
 /** Specifies how an integer primary key is generated for a row that does not provide one. */
 public sealed interface AutoId {
   AutoId NONE = new None();

@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.Objects;
 
 /** A column that is being added or dropped, and is not visible to readers. */
@@ -15,6 +16,11 @@ public record ChangingColumn(Column column, SchemaState state) {
               + state
               + ".");
     }
+    requireOptional(column);
+  }
+
+  /** Checks that a row can be written without a value for the column. */
+  public static void requireOptional(Column column) {
     if (!column.nullable() && column.defaultValue().isEmpty()) {
       throw new SchemaException(
           "Column "

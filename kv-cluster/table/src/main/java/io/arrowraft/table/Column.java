@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.collation.Collation;
+import io.arrowraft.table.error.SchemaException;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -15,6 +17,8 @@ import java.util.Optional;
  * @param comment a human-readable description; empty if there is none
  * @param generator how writers produce the values; empty if rows provide them or have a constant
  *     default
+ * @param onUpdate present if updates set the column to the current time
+ * @param mysqlType empty unless the declared type says less than MySQL's
  */
 public record Column(
     long id,
@@ -24,7 +28,9 @@ public record Column(
     Optional<Object> defaultValue,
     Optional<Object> originDefault,
     Optional<String> comment,
-    Optional<ColumnGenerator> generator) {
+    Optional<ColumnGenerator> generator,
+    Optional<OnUpdate> onUpdate,
+    Optional<MySqlType> mysqlType) {
 
   public Column {
     if (id < 1 || id > Integer.MAX_VALUE) {
@@ -39,6 +45,13 @@ public record Column(
               + "\".");
     }
     Objects.requireNonNull(declared, "type");
+    if (onUpdate.isPresent()
+        && declared.kind() != DataType.Kind.TIMESTAMP
+        && declared.kind() != DataType.Kind.TIMESTAMP_NTZ) {
+      throw new SchemaException(
+          "Column %s has type %s, but ON UPDATE CURRENT_TIMESTAMP requires a timestamp."
+              .formatted(name, declared.sql()));
+    }
     defaultValue = canonical(name, declared, defaultValue);
     originDefault = canonical(name, declared, originDefault);
     comment.ifPresent(text -> SchemaStrings.checkedBytes("The comment of column " + name, text));
@@ -57,6 +70,8 @@ public record Column(
         nullable,
         defaultValue,
         defaultValue,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -77,35 +92,121 @@ public record Column(
     return declared.valueType();
   }
 
+  /** Returns the collation by which keys and the SQL server compare the values; empty for bytes. */
+  public Optional<Collation> collation() {
+    return TextType.collationOf(declared);
+  }
+
   /** Returns whether the column is declared as an unsigned integer. */
   public boolean isUnsigned() {
     return declared instanceof DataType.Unsigned;
   }
 
   /** Returns a copy with a different ID. */
-  Column withId(long newId) {
+  public Column withId(long newId) {
     return new Column(
-        newId, name, declared, nullable, defaultValue, originDefault, comment, generator);
+        newId,
+        name,
+        declared,
+        nullable,
+        defaultValue,
+        originDefault,
+        comment,
+        generator,
+        onUpdate,
+        mysqlType);
   }
 
   /** Returns a copy with a different name. */
   public Column renamed(String newName) {
     return new Column(
-        id, newName, declared, nullable, defaultValue, originDefault, comment, generator);
+        id,
+        newName,
+        declared,
+        nullable,
+        defaultValue,
+        originDefault,
+        comment,
+        generator,
+        onUpdate,
+        mysqlType);
   }
 
   /** Returns a copy with a different default for new rows. */
   public Column withDefault(Optional<Object> value) {
-    return new Column(id, name, declared, nullable, value, originDefault, comment, generator);
+    return new Column(
+        id,
+        name,
+        declared,
+        nullable,
+        value,
+        originDefault,
+        comment,
+        generator,
+        onUpdate,
+        mysqlType);
   }
 
   public Column withComment(Optional<String> text) {
-    return new Column(id, name, declared, nullable, defaultValue, originDefault, text, generator);
+    return new Column(
+        id,
+        name,
+        declared,
+        nullable,
+        defaultValue,
+        originDefault,
+        text,
+        generator,
+        onUpdate,
+        mysqlType);
   }
 
   public Column withGenerator(Optional<ColumnGenerator> newGenerator) {
     return new Column(
-        id, name, declared, nullable, defaultValue, originDefault, comment, newGenerator);
+        id,
+        name,
+        declared,
+        nullable,
+        defaultValue,
+        originDefault,
+        comment,
+        newGenerator,
+        onUpdate,
+        mysqlType);
+  }
+
+  public Column withOnUpdate(Optional<OnUpdate> clause) {
+    return new Column(
+        id,
+        name,
+        declared,
+        nullable,
+        defaultValue,
+        originDefault,
+        comment,
+        generator,
+        clause,
+        mysqlType);
+  }
+
+  public Column withMysqlType(Optional<MySqlType> type) {
+    return new Column(
+        id,
+        name,
+        declared,
+        nullable,
+        defaultValue,
+        originDefault,
+        comment,
+        generator,
+        onUpdate,
+        type);
+  }
+
+  /** Returns a copy with a different value for the rows that were written without the column. */
+  public Column withOriginDefault(Optional<Object> value) {
+    return new Column(
+        id, name, declared, nullable, defaultValue, value, comment, generator, onUpdate, mysqlType);
   }
 
   /** Returns whether this is a generated column, whose values are computed from other columns. */
@@ -119,7 +220,7 @@ public record Column(
   }
 
   /** Returns a copy with a different type and nullability. */
-  Column withType(DataType type, boolean mayBeNull) {
+  public Column withType(DataType type, boolean mayBeNull) {
     return new Column(
         id,
         name,
@@ -128,7 +229,9 @@ public record Column(
         readAs(type, defaultValue),
         readAs(type, originDefault),
         comment,
-        generator);
+        generator,
+        onUpdate,
+        mysqlType.filter(kept -> type.equals(declared)));
   }
 
   /** Converts a nested default as a stored value is converted: by the IDs of its fields. */
@@ -150,7 +253,9 @@ public record Column(
             && NestedValues.equal(defaultValue.orElse(null), that.defaultValue.orElse(null))
             && NestedValues.equal(originDefault.orElse(null), that.originDefault.orElse(null))
             && comment.equals(that.comment)
-            && generator.equals(that.generator));
+            && generator.equals(that.generator)
+            && onUpdate.equals(that.onUpdate)
+            && mysqlType.equals(that.mysqlType));
   }
 
   @Override

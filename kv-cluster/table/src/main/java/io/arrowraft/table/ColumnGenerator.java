@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The table properties that describe one column, named {@code column.ATTRIBUTE.COLUMN}, such as
- * {@code column.mysql-type.price}. They are renamed and dropped with their column.
+ * {@code column.implicit-index.customer}. They are renamed and dropped with their column.
  */
 public final class ColumnProperties {
   static final String PREFIX = "column.";
@@ -25,7 +25,7 @@ public final class ColumnProperties {
   }
 
   /** Moves the properties of a column to a new name, or removes them if there is none. */
-  static void move(Map<String, String> properties, String column, Optional<String> to) {
+  public static void move(Map<String, String> properties, String column, Optional<String> to) {
     for (String property : List.copyOf(properties.keySet())) {
       if (columnOf(property).filter(column::equalsIgnoreCase).isPresent()) {
         String value = properties.remove(property);

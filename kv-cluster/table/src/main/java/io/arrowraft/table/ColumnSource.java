@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
+
 /** Identifies where a column's value is stored in a row or an index entry. */
 public sealed interface ColumnSource {
   ColumnSource VALUE = new Value();

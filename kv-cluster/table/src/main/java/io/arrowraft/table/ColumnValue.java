@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.ValueException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -79,7 +80,7 @@ public final class ColumnValue {
       return former.equals(type) ? narrow : canonical(column, type, narrow);
     }
     Object canonical = canonical(column, type, value);
-    FieldEditor.requireFits(column, former, type, canonical);
+    NestedConversion.requireFits(column, former, type, canonical);
     return canonical;
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,7 +77,7 @@ public record ColumnarPolicy(Mode mode, List<String> columnNames) {
    * @param to the new name, or empty if the column is dropped
    * @throws SchemaException if the property cannot express the new name
    */
-  static void moveColumn(Map<String, String> properties, String from, Optional<String> to) {
+  public static void moveColumn(Map<String, String> properties, String from, Optional<String> to) {
     List<String> names = parse(properties.getOrDefault(PROPERTY, "")).orElse(DEFAULT).columnNames;
     if (names.stream().noneMatch(from::equalsIgnoreCase)) {
       return;

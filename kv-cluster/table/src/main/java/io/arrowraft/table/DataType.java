@@ -1,5 +1,10 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.encoding.DecimalLayout;
+import io.arrowraft.table.encoding.NestedLayout;
+import io.arrowraft.table.error.CorruptRowException;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
@@ -88,7 +93,7 @@ public sealed interface DataType {
   /** The type of a column that holds only NULL. */
   DataType VOID = new VoidType();
 
-  int DECIMAL_PRECISION_MAX = 38;
+  int DECIMAL_PRECISION_MAX = DecimalLayout.COLUMN_PRECISION_MAX;
 
   /** The maximum number of ARRAY, MAP and STRUCT levels in a type. */
   int DEPTH_MAX = 64;
@@ -344,7 +349,7 @@ public sealed interface DataType {
     }
 
     /** Converts a canonical value to its stored 64-bit form. */
-    long bitsOf(Object canonical) {
+    public long bitsOf(Object canonical) {
       return numberOf(canonical).longValue();
     }
 

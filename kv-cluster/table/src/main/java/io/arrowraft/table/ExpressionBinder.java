@@ -5,6 +5,7 @@ import io.arrowraft.table.RowExpression.Conversion;
 import io.arrowraft.table.RowExpression.InTimeZone;
 import io.arrowraft.table.RowExpression.Name;
 import io.arrowraft.table.RowExpression.Reference;
+import io.arrowraft.table.error.SchemaException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +116,7 @@ public record ExpressionBinder(List<Column> columns) {
   }
 
   /** Removes the conversion to the column's type from a stored expression. */
-  static RowExpression withoutResultConversion(RowExpression stored) {
+  public static RowExpression withoutResultConversion(RowExpression stored) {
     if (stored instanceof InTimeZone zoned) {
       return new InTimeZone(withoutResultConversion(zoned.operand()), zoned.zone());
     }
@@ -126,7 +127,7 @@ public record ExpressionBinder(List<Column> columns) {
     return 1 + expression.operands().stream().mapToInt(ExpressionBinder::depthOf).max().orElse(0);
   }
 
-  static void requireDepth(int depth) {
+  public static void requireDepth(int depth) {
     if (depth > DEPTH_MAX) {
       throw new SchemaException(
           "An expression may be nested at most "

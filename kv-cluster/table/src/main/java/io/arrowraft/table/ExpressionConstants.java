@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import io.arrowraft.table.regex.RegexSyntax;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;

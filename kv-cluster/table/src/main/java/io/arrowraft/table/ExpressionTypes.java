@@ -2,6 +2,7 @@ package io.arrowraft.table;
 
 import io.arrowraft.table.DataType.Decimal;
 import io.arrowraft.table.DataType.Kind;
+import io.arrowraft.table.error.SchemaException;
 import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.List;
@@ -45,14 +46,16 @@ public final class ExpressionTypes {
   }
 
   /** Returns the type that expressions see in a column or field of the declared type. */
-  static DataType ofDeclared(DataType declared) {
-    return declared.kind() == Kind.JSON ? DataType.STRING : declared.valueType();
+  public static DataType ofDeclared(DataType declared) {
+    return declared.kind() == Kind.JSON || TextType.collationOf(declared).isPresent()
+        ? DataType.STRING
+        : declared.valueType();
   }
 
   /**
    * Expressions use only the size and the nullness of nested values, so their contents may differ.
    */
-  static boolean isSame(DataType now, DataType stored) {
+  public static boolean isSame(DataType now, DataType stored) {
     return stored.isNested() ? now.kind() == stored.kind() : now.equals(stored);
   }
 
@@ -92,7 +95,7 @@ public final class ExpressionTypes {
     if (given.stream().anyMatch(TextType.class::isInstance)
         && !IGNORING_COLLATION.contains(operator)) {
       throw new SchemaException(
-          "%s does not accept collated strings in a stored expression, but has arguments of the types %s. Only Spark can evaluate collations. Convert them with CAST(... AS STRING COLLATE UTF8_BINARY)."
+          "%s does not accept collated strings in a stored expression, but has arguments of the types %s. Only Spark can evaluate this collation. Convert them with CAST(... AS STRING COLLATE UTF8_BINARY)."
               .formatted(operator, given));
     }
     Signature signature =

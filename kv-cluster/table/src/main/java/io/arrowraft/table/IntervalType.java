@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import java.time.Duration;
 import java.time.Period;
 import java.time.temporal.ChronoUnit;

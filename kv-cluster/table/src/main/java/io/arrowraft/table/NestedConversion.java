@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.DataType.Field;
+import io.arrowraft.table.error.ValueException;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -151,5 +154,51 @@ final class NestedConversion {
       }
     }
     return -1;
+  }
+
+  /**
+   * Checks that a canonical value of {@code current} also fits {@code former}, the type before its
+   * fields were added, widened or made nullable.
+   *
+   * @throws ValueException if it does not
+   */
+  static void requireFits(String path, DataType former, DataType current, Object value) {
+    if (former.equals(current)) {
+      return;
+    }
+    if (!former.isNested()) {
+      ColumnValue.canonical(path, former, value);
+      return;
+    }
+    List<Field> parts = NestedTypes.parts(current);
+    for (int i = 0; i < parts.size(); i++) {
+      Field part = parts.get(i);
+      String name = path + "." + part.name();
+      Optional<Field> before = NestedTypes.part(former, part.id());
+      for (Object each : valuesOf(value, i)) {
+        if (each == null && before.filter(field -> !field.nullable()).isPresent()) {
+          throw new ValueException("Column " + name + " must not be NULL.");
+        }
+        if (each != null && before.isEmpty()) {
+          throw new ValueException(
+              "Field "
+                  + name
+                  + " is still being added. Retry when the schema change has completed.");
+        }
+        if (each != null) {
+          requireFits(name, before.get().type(), part.type(), each);
+        }
+      }
+    }
+  }
+
+  /** Returns the values that a nested value has for the part at a position. */
+  private static Iterable<?> valuesOf(Object value, int part) {
+    if (value instanceof Map<?, ?> map) {
+      return part == 0 ? map.keySet() : map.values();
+    }
+    return value instanceof Struct struct
+        ? struct.values().subList(part, part + 1)
+        : (List<?>) value;
   }
 }

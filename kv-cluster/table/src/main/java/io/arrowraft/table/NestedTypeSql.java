@@ -4,6 +4,7 @@ import io.arrowraft.table.DataType.ArrayType;
 import io.arrowraft.table.DataType.Field;
 import io.arrowraft.table.DataType.MapType;
 import io.arrowraft.table.DataType.StructType;
+import io.arrowraft.table.error.SchemaException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.regex.Pattern;
  * struct's last assigned ID follows {@code STRUCT#} only if that field was dropped. A quote within
  * a name or comment is doubled.
  */
-final class NestedTypeSql {
+public final class NestedTypeSql {
   private static final Pattern START =
       Pattern.compile("\\s*(ARRAY|MAP|STRUCT)\\s*(?=[<#])", Pattern.CASE_INSENSITIVE);
   private static final Pattern NAME = Pattern.compile("\\s*([A-Za-z_][A-Za-z0-9_]*)");
@@ -71,7 +72,7 @@ final class NestedTypeSql {
   }
 
   /** Returns a name, in backticks unless it is a plain identifier. */
-  static String name(String name) {
+  public static String name(String name) {
     return NAME.matcher(name).matches() && name.equals(name.strip()) ? name : quote(name, "`");
   }
 

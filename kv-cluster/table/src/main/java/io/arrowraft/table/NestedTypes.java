@@ -4,6 +4,7 @@ import io.arrowraft.table.DataType.ArrayType;
 import io.arrowraft.table.DataType.Field;
 import io.arrowraft.table.DataType.MapType;
 import io.arrowraft.table.DataType.StructType;
+import io.arrowraft.table.error.SchemaException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -47,7 +48,7 @@ public final class NestedTypes {
     return type instanceof StructType struct ? struct.fields() : List.of();
   }
 
-  static Optional<Field> part(DataType type, int id) {
+  public static Optional<Field> part(DataType type, int id) {
     return parts(type).stream().filter(part -> part.id() == id).findFirst();
   }
 

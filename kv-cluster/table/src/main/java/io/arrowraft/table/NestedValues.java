@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.encoding.NestedLayout;
+import io.arrowraft.table.error.CorruptRowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +88,7 @@ public record Partitioning(Kind kind, List<String> columns) {
         && String.join(",", key.subList(0, columns.size())).equalsIgnoreCase(value());
   }
 
-  Partitioning withColumnRenamed(String from, String to) {
+  public Partitioning withColumnRenamed(String from, String to) {
     return new Partitioning(
         kind, columns.stream().map(name -> name.equalsIgnoreCase(from) ? to : name).toList());
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.List;
 
 /**
@@ -14,8 +15,7 @@ public final class PropertyNames {
           TableSchema.COMMENT,
           Partitioning.Kind.PARTITIONED.property(),
           Partitioning.Kind.CLUSTERED.property(),
-          ColumnProperties.PREFIX,
-          TableConstraint.ForeignKey.BACK_REFERENCE_PREFIX);
+          ColumnProperties.PREFIX);
 
   private PropertyNames() {}
 

@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,11 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.encoding.Datums;
+import io.arrowraft.table.encoding.DecimalLayout;
+import io.arrowraft.table.encoding.KeyBuilder;
+import io.arrowraft.table.encoding.PackedTime;
+import io.arrowraft.table.encoding.RowLayout;
+import io.arrowraft.table.error.CorruptRowException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -11,16 +17,16 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 
 /** Converts between canonical Java values and their stored form in rows and keys. */
-final class RowValues {
+public final class RowValues {
   private RowValues() {}
 
-  static byte[] bytesOf(Object canonical) {
+  public static byte[] bytesOf(Object canonical) {
     return canonical instanceof byte[] bytes
         ? bytes
         : ((String) canonical).getBytes(StandardCharsets.UTF_8);
   }
 
-  static long packedTimeOf(DataType type, Object canonical) {
+  public static long packedTimeOf(DataType type, Object canonical) {
     return switch (type.kind()) {
       case DATE -> PackedTime.ofEpochDay(((LocalDate) canonical).toEpochDay());
       case TIMESTAMP -> PackedTime.ofMicros(PackedTime.microsOf((Instant) canonical));
@@ -28,13 +34,13 @@ final class RowValues {
     };
   }
 
-  static void decimalDatum(KeyBuilder builder, DataType.Decimal type, Object canonical) {
+  public static void decimalDatum(KeyBuilder builder, DataType.Decimal type, Object canonical) {
     BigInteger unscaled = ((BigDecimal) canonical).setScale(type.scale()).unscaledValue();
     builder.decimalDatum(unscaled, DecimalLayout.of(type.precision(), type.scale()));
   }
 
   /** Converts a long to the canonical value of an integer type or BOOLEAN. */
-  static Object ofLong(DataType type, long value) {
+  public static Object ofLong(DataType type, long value) {
     return switch (type.kind()) {
       case BOOLEAN -> value != 0;
       case TINYINT -> (byte) value;
@@ -55,7 +61,7 @@ final class RowValues {
   }
 
   /** Decodes a column's canonical value from the bytes of a row value. */
-  static Object read(Column column, ByteBuffer buffer, int at, int end) {
+  public static Object read(Column column, ByteBuffer buffer, int at, int end) {
     return read(column.name(), column.declared(), buffer, at, end);
   }
 
@@ -106,14 +112,17 @@ final class RowValues {
     }
   }
 
-  static byte[] copy(ByteBuffer buffer, int at, int end) {
+  public static byte[] copy(ByteBuffer buffer, int at, int end) {
     byte[] bytes = new byte[end - at];
     buffer.get(at, bytes);
     return bytes;
   }
 
   /** Decodes a column's canonical value from a datum in a key. */
-  static Object readDatum(Column column, ByteBuffer key, int at, int end) {
+  public static Object readDatum(Column column, ByteBuffer key, int at, int end) {
+    if (column.collation().isPresent()) {
+      throw new IllegalArgumentException("A key has only the sort key of column " + column.name());
+    }
     if (column.declared() instanceof DataType.Unsigned unsigned) {
       return unsigned.ofBits(Datums.unsignedDatum(key, at, end));
     }

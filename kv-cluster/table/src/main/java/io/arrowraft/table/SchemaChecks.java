@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Validates that the parts of a {@link TableSchema} are consistent with each other. */
-record SchemaChecks(TableName table, List<Column> columns) {
+public record SchemaChecks(TableName table, List<Column> columns) {
   private static final int PROPERTIES_BYTES_MAX = 64 << 10;
 
   void columns(SchemaEvolutionState evolution) {
@@ -82,10 +83,10 @@ record SchemaChecks(TableName table, List<Column> columns) {
       throw new SchemaException(
           "Table " + table + ": JSON column " + column.name() + " cannot be part of a key.");
     }
-    if (column.type() instanceof TextType) {
+    if (column.type() instanceof TextType && column.collation().isEmpty()) {
       throw new SchemaException(
-          "Table %s: column %s has type %s and cannot be part of a key or an index, because keys are compared by their bytes. Declare it with COLLATE UTF8_BINARY, or use a generated column such as lower(CAST(%s AS STRING))."
-              .formatted(table, column.name(), column.declared().sql(), column.name()));
+          "Table %s: column %s has type %s and cannot be part of a key or an index, because only Spark can evaluate its collation. Declare it with COLLATE UTF8_BINARY, UTF8_LCASE or UNICODE_CI_AI."
+              .formatted(table, column.name(), column.declared().sql()));
     }
     if (column.type().equals(DataType.VOID)) {
       throw new SchemaException(
@@ -100,7 +101,7 @@ record SchemaChecks(TableName table, List<Column> columns) {
   }
 
   /** Rejects the name of a key column if it is the path of a struct's field. */
-  void rejectFieldPath(String name) {
+  public void rejectFieldPath(String name) {
     for (Column column : columns) {
       String prefix = column.name() + ".";
       if (column.type().isNested() && name.regionMatches(true, 0, prefix, 0, prefix.length())) {
@@ -113,6 +114,16 @@ record SchemaChecks(TableName table, List<Column> columns) {
 
   void partitioning(Partitioning clause) {
     for (String name : clause.columns()) {
+      // Spark and the keys would disagree on which values form one partition.
+      if (clause.kind() == Partitioning.Kind.PARTITIONED
+          && columns.stream()
+              .anyMatch(
+                  column ->
+                      column.name().equalsIgnoreCase(name) && column.collation().isPresent())) {
+        throw new SchemaException(
+            "Table %s cannot be partitioned by the collated column %s. Declare it with COLLATE UTF8_BINARY, or use CLUSTER BY."
+                .formatted(table, name));
+      }
       if (columns.stream().noneMatch(column -> column.name().equalsIgnoreCase(name))) {
         throw new SchemaException(
             "Table "
@@ -126,7 +137,8 @@ record SchemaChecks(TableName table, List<Column> columns) {
     }
   }
 
-  void indexes(List<IndexSchema> indexes) {
+  /** An index that is being added or dropped may use all of the {@code written} columns. */
+  void indexes(List<IndexSchema> indexes, List<Column> written) {
     Set<Long> ids = new TreeSet<>();
     Set<String> names = new TreeSet<>();
     for (IndexSchema index : indexes) {
@@ -138,9 +150,16 @@ record SchemaChecks(TableName table, List<Column> columns) {
                 + index.name()
                 + ".");
       }
-      columnIds("index " + index.name(), index.columnIds());
-      for (long id : index.columnIds()) {
-        requireKeyType(require("index " + index.name(), id));
+      SchemaChecks scope = index.state().reads() ? this : new SchemaChecks(table, written);
+      scope.columnIds("index " + index.name(), index.columnIds());
+      for (int i = 0; i < index.columnIds().size(); i++) {
+        Column column = scope.require("index " + index.name(), index.columnIds().get(i));
+        requireKeyType(column);
+        if (index.prefixLength(i) > 0 && !column.type().isByteString()) {
+          throw new SchemaException(
+              "Table %s: index %s has a prefix of column %s, which is not a string. Remove the length."
+                  .formatted(table, index.name(), column.name()));
+        }
       }
     }
   }

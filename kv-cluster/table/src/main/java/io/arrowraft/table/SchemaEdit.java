@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A metadata-only schema change, which requires no rewrite of stored rows. {@link
- * SchemaStep#edited} applies several edits in one step.
+ * A metadata-only schema change, which requires no rewrite of stored rows. Several edits are
+ * applied in one step.
  */
 public sealed interface SchemaEdit {
   /** Returns a human-readable description of the edit. */
@@ -67,6 +67,22 @@ public sealed interface SchemaEdit {
     @Override
     public String describe() {
       return "set the default of column " + column;
+    }
+  }
+
+  /** Sets or removes a column's {@code ON UPDATE} clause. */
+  record SetOnUpdate(String column, Optional<OnUpdate> clause) implements SchemaEdit {
+    @Override
+    public String describe() {
+      return (clause.isPresent() ? "set" : "drop") + " ON UPDATE of column " + column;
+    }
+  }
+
+  /** Records the MySQL type with which a column is declared. */
+  record SetMySqlType(String column, Optional<MySqlType> type) implements SchemaEdit {
+    @Override
+    public String describe() {
+      return "set the declared type of column " + column;
     }
   }
 

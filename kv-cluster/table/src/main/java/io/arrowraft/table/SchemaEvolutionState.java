@@ -41,14 +41,6 @@ public record SchemaEvolutionState(
         lastColumnId, lastIndexId, changing, narrower, formerlyNullable);
   }
 
-  SchemaEvolutionState withNarrower(List<Column> former) {
-    return new SchemaEvolutionState(lastColumnId, lastIndexId, columns, former, formerlyNullable);
-  }
-
-  SchemaEvolutionState withFormerlyNullable(List<Long> ids) {
-    return new SchemaEvolutionState(lastColumnId, lastIndexId, columns, narrower, ids);
-  }
-
   /** Returns whether a column may be NULL in the current or any earlier version of a row. */
   public boolean wasEverNullable(Column column) {
     return column.nullable() || formerlyNullable.contains(column.id());

@@ -1,6 +1,8 @@
 package io.arrowraft.table;
 
 import io.arrowraft.table.RowExpression.Reference;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -12,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Binds and validates the column generators and the constraints of a table. */
-record SchemaExpressions(TableName table, List<Column> columns) {
+public record SchemaExpressions(TableName table, List<Column> columns) {
   /**
    * The types of columns whose default may be an expression. Spark passes such a default to the
    * writer as a reserved value of the column's type.
@@ -27,7 +29,7 @@ record SchemaExpressions(TableName table, List<Column> columns) {
           DataType.BIGINT);
 
   /** Returns the column with its generator in stored form. */
-  Column bind(Column column) {
+  public Column bind(Column column) {
     ExpressionBinder binder = new ExpressionBinder(columns);
     return explained(
         "column " + column.name(),
@@ -41,7 +43,7 @@ record SchemaExpressions(TableName table, List<Column> columns) {
   }
 
   /** Returns the constraint in stored form. */
-  TableConstraint bind(TableConstraint constraint) {
+  public TableConstraint bind(TableConstraint constraint) {
     require(
         constraint.isPublic(),
         "constraint " + constraint.name(),
@@ -66,7 +68,7 @@ record SchemaExpressions(TableName table, List<Column> columns) {
     }
   }
 
-  void check(List<TableConstraint> constraints, List<IndexSchema> indexes) {
+  public void check(List<TableConstraint> constraints, List<IndexSchema> indexes) {
     for (Column column : columns) {
       if (column.generator().isPresent()) {
         check(column, column.generator().orElseThrow());
@@ -148,7 +150,7 @@ record SchemaExpressions(TableName table, List<Column> columns) {
    *
    * @param after the columns after the change
    */
-  void requireReferencesIntact(List<TableConstraint> constraints, List<Column> after) {
+  public void requireReferencesIntact(List<TableConstraint> constraints, List<Column> after) {
     Map<String, Set<String>> dependents = new LinkedHashMap<>();
     for (TableConstraint constraint : constraints) {
       for (RowExpression expression : constraint.expressions()) {

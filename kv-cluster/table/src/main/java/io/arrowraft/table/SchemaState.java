@@ -5,17 +5,11 @@ package io.arrowraft.table;
  * use at the same time; non-adjacent states cannot.
  */
 public enum SchemaState {
-  ABSENT(0),
-  DELETE_ONLY(1),
-  WRITE_ONLY(2),
-  BACKFILL(3),
-  PUBLIC(4);
-
-  private final int code;
-
-  SchemaState(int code) {
-    this.code = code;
-  }
+  ABSENT,
+  DELETE_ONLY,
+  WRITE_ONLY,
+  BACKFILL,
+  PUBLIC;
 
   /**
    * Returns whether, in this state, writers delete the index entries or column values of rows that
@@ -36,19 +30,5 @@ public enum SchemaState {
   /** Returns whether an index, column or table in this state is visible to readers. */
   public boolean reads() {
     return this == PUBLIC;
-  }
-
-  /** Returns the code that represents this state in persisted schemas. */
-  public int code() {
-    return code;
-  }
-
-  public static SchemaState ofCode(int code) {
-    for (SchemaState state : values()) {
-      if (state.code == code) {
-        return state;
-      }
-    }
-    throw new SchemaException("Unknown schema state code " + code);
   }
 }

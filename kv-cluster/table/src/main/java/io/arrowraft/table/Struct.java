@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.ValueException;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,7 +19,9 @@ public sealed interface TableConstraint {
 
   /** Returns whether the constraint is shown to users, which it is not while it is being added. */
   default boolean isPublic() {
-    return !(this instanceof Check check && check.enforcement() == Enforcement.VALIDATING);
+    return this instanceof Check check
+        ? check.enforcement() != Enforcement.VALIDATING
+        : !((ForeignKey) this).validating();
   }
 
   /** Returns an enforced CHECK constraint. */
@@ -67,7 +70,10 @@ public sealed interface TableConstraint {
    *
    * @param columns the referencing columns, each a plain column reference
    * @param rely whether query optimizers may assume that the key holds
-   * @param actions present if SQL sessions enforce the key. Other writers never enforce it
+   * @param actions present if the key is enforced. The parent's columns must then be its primary
+   *     key or a unique key, and the primary key or an index of this table must start with {@code
+   *     columns}
+   * @param validating whether the key is being added, and existing rows may still violate it
    */
   record ForeignKey(
       String name,
@@ -75,10 +81,9 @@ public sealed interface TableConstraint {
       TableName parent,
       List<String> parentColumns,
       boolean rely,
-      Optional<ReferentialActions> actions)
+      Optional<ReferentialActions> actions,
+      boolean validating)
       implements TableConstraint {
-    /** Starts the name of a parent's property for each table with an enforced key to it. */
-    public static final String BACK_REFERENCE_PREFIX = "referenced-by.";
 
     /** Creates a foreign key that no writer enforces. */
     public ForeignKey(
@@ -87,13 +92,23 @@ public sealed interface TableConstraint {
         TableName parent,
         List<String> parentColumns,
         boolean rely) {
-      this(name, columns, parent, parentColumns, rely, Optional.empty());
+      this(name, columns, parent, parentColumns, rely, Optional.empty(), false);
     }
 
-    /** Returns a copy that SQL sessions enforce. */
+    /** Returns a copy that all writers enforce. */
     public ForeignKey enforced(ReferentialAction onDelete, ReferentialAction onUpdate) {
       Optional<ReferentialActions> both = Optional.of(new ReferentialActions(onDelete, onUpdate));
-      return new ForeignKey(name, columns, parent, parentColumns, rely, both);
+      return new ForeignKey(name, columns, parent, parentColumns, rely, both, false);
+    }
+
+    /** Returns a copy that refers to another table, or to other columns. */
+    public ForeignKey referringTo(TableName table, List<String> tableColumns) {
+      return new ForeignKey(name, columns, table, tableColumns, rely, actions, validating);
+    }
+
+    /** Returns the ids of the referencing columns of a key that is part of a schema. */
+    public List<Long> columnIds() {
+      return columns.stream().map(column -> ((RowExpression.Reference) column).columnId()).toList();
     }
 
     public ForeignKey {
@@ -130,6 +145,29 @@ public sealed interface TableConstraint {
   /** The {@code ON DELETE} and {@code ON UPDATE} clauses of a foreign key. */
   record ReferentialActions(ReferentialAction onDelete, ReferentialAction onUpdate) {}
 
+  /** Returns whether writers reject the rows that violate the constraint. */
+  default boolean isEnforced() {
+    return this instanceof Check check
+        ? check.enforcement() != Enforcement.NOT_ENFORCED
+        : ((ForeignKey) this).actions().isPresent();
+  }
+
+  /** Returns a copy of an enforced constraint for the time in which the rows are validated. */
+  default TableConstraint validatingAs(String temporaryName) {
+    if (this instanceof Check check) {
+      return new Check(temporaryName, check.condition(), Enforcement.VALIDATING);
+    }
+    ForeignKey key = (ForeignKey) this;
+    return new ForeignKey(
+        temporaryName,
+        key.columns(),
+        key.parent(),
+        key.parentColumns(),
+        key.rely(),
+        key.actions(),
+        true);
+  }
+
   /** Returns a copy with each expression replaced. */
   default TableConstraint map(UnaryOperator<RowExpression> change) {
     if (this instanceof Check check) {
@@ -142,6 +180,7 @@ public sealed interface TableConstraint {
         key.parent(),
         key.parentColumns(),
         key.rely(),
-        key.actions());
+        key.actions(),
+        key.validating());
   }
 }

@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
+
 /** The full name of a table, written {@code namespace.name}. Names are case-sensitive. */
 public record TableName(String namespace, String name) implements Comparable<TableName> {
   static final int LENGTH_MAX = 128;

@@ -1,5 +1,6 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.SchemaException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,13 +67,14 @@ public record TableSchema(
     SchemaChecks checks = new SchemaChecks(tableName, columns);
     checks.columns(evolution);
     checks.primaryKey(primaryKey);
-    checks.indexes(indexes);
+    List<Column> written = written(columns, evolution);
+    checks.indexes(indexes, written);
     checks.autoId(primaryKey, autoId);
     properties = Collections.unmodifiableMap(new TreeMap<>(properties));
     checks.properties(properties);
     Partitioning.of(properties).ifPresent(checks::partitioning);
     constraints = List.copyOf(constraints);
-    new SchemaExpressions(tableName, columns).check(constraints, indexes);
+    new SchemaExpressions(tableName, written).check(constraints, indexes);
   }
 
   /** Creates a schema with no changes in progress, no generated keys and no properties. */
@@ -147,7 +149,18 @@ public record TableSchema(
     return indexes.stream().filter(index -> index.id() == id).findFirst();
   }
 
-  /** Returns the constraints except for one whose existing rows are still being validated. */
+  /** Returns the foreign keys that writers enforce, including those that are being added. */
+  public List<TableConstraint.ForeignKey> enforcedKeys() {
+    List<TableConstraint.ForeignKey> keys = new ArrayList<>(0);
+    for (TableConstraint constraint : constraints) {
+      if (constraint instanceof TableConstraint.ForeignKey key && key.isEnforced()) {
+        keys.add(key);
+      }
+    }
+    return keys;
+  }
+
+  /** Returns the constraints except for those whose existing rows are still being validated. */
   public List<TableConstraint> publicConstraints() {
     return constraints.stream().filter(TableConstraint::isPublic).toList();
   }
@@ -170,12 +183,7 @@ public record TableSchema(
    * that writers must preserve or fill with their default.
    */
   public TableSchema asWritten() {
-    List<Column> written = new ArrayList<>(columns);
-    for (ChangingColumn changing : evolution.columns()) {
-      if (changing.state().adds()) {
-        written.add(changing.column().withGenerator(Optional.empty()));
-      }
-    }
+    List<Column> written = written(columns, evolution);
     return written.size() == columns.size()
         ? this
         : new TableSchema(
@@ -190,6 +198,16 @@ public record TableSchema(
             evolution.withColumns(List.of()),
             properties,
             constraints);
+  }
+
+  private static List<Column> written(List<Column> visible, SchemaEvolutionState evolution) {
+    List<Column> written = new ArrayList<>(visible);
+    for (ChangingColumn changing : evolution.columns()) {
+      if (changing.state().adds()) {
+        written.add(changing.column().withGenerator(Optional.empty()));
+      }
+    }
+    return written;
   }
 
   /**
@@ -265,6 +283,12 @@ public record TableSchema(
       this.name = name;
     }
 
+    /** Adds a column, whose ID is ignored. */
+    public Builder column(Column column) {
+      columns.add(column.withId(columns.size() + 1L));
+      return this;
+    }
+
     /** Adds a nullable column. */
     public Builder column(String columnName, DataType type) {
       return add(columnName, type, true, Optional.empty());
@@ -317,15 +341,16 @@ public record TableSchema(
       return this;
     }
 
-    /** Adds a public index. */
+    /** Adds a public index. See {@link IndexSchema#of} for the form of its columns. */
     public Builder index(String indexName, boolean unique, String... columnNames) {
       indexes.add(
-          new IndexSchema(
+          IndexSchema.of(
               indexes.size() + 1L,
               indexName,
-              idsOf("index " + indexName, List.of(columnNames)),
               unique,
-              SchemaState.PUBLIC));
+              List.of(columnNames),
+              columns,
+              part -> idsOf("index " + indexName, List.of(part)).get(0)));
       return this;
     }
 
@@ -372,7 +397,10 @@ public record TableSchema(
     private void indexUnlessPresent(Partitioning clause) {
       List<Long> ids = idsOf(clause.kind().clause(), clause.columns());
       if (indexes.stream()
-          .noneMatch(index -> Collections.indexOfSubList(index.columnIds(), ids) == 0)) {
+          .noneMatch(
+              index ->
+                  index.isSearchable()
+                      && Collections.indexOfSubList(index.columnIds(), ids) == 0)) {
         index(clause.kind().index(), false, clause.columns().toArray(String[]::new));
       }
     }

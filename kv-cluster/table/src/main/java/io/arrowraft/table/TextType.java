@@ -1,10 +1,16 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.collation.Collation;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A string type with a maximum length, a collation, or both: {@code VARCHAR(n)}, {@code CHAR(n)} or
@@ -15,8 +21,8 @@ import java.util.regex.Pattern;
  *
  * @param length the maximum length in Unicode code points; empty if there is no limit
  * @param padded whether the type is CHAR
- * @param collation the name of a Spark collation, which only Spark evaluates; empty if values are
- *     compared by their bytes
+ * @param collation the name of a {@link Collation}, or of another collation of Spark, which only
+ *     Spark evaluates; empty if values are compared by their bytes
  */
 public record TextType(OptionalInt length, boolean padded, Optional<String> collation)
     implements DataType.Domain {
@@ -28,6 +34,14 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
   private static final Pattern SQL =
       Pattern.compile(
           "(?:STRING|(VAR)?CHAR\\s*\\(\\s*([0-9]{1,10})\\s*\\))(?:\\s+COLLATE\\s+(\\w+))?");
+  private static final Map<String, Collation> COLLATIONS =
+      Stream.of(Collation.values())
+          .flatMap(each -> Stream.of(each.name(), each.sparkName()))
+          .distinct()
+          .collect(
+              Collectors.toUnmodifiableMap(
+                  name -> name, name -> Collation.named(name).orElseThrow()));
+
   private static final int SHOWN_CHARACTERS = 60;
 
   public TextType {
@@ -61,6 +75,20 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
     return length.isEmpty() && normalized(collation).isEmpty()
         ? DataType.STRING
         : new TextType(length, padded, collation);
+  }
+
+  /** Returns the collation of a type, unless it has none or one that only Spark evaluates. */
+  public static Optional<Collation> collationOf(DataType type) {
+    return type instanceof TextType text
+        ? Optional.ofNullable(COLLATIONS.get(text.collation.orElse("")))
+        : Optional.empty();
+  }
+
+  /** Returns a string type with the same length and another collation. */
+  public static DataType withCollation(DataType type, Optional<String> collation) {
+    return type instanceof TextType text
+        ? of(text.length, text.padded, collation)
+        : of(OptionalInt.empty(), false, collation);
   }
 
   /** Parses SQL text in upper case. Returns empty if it names another type. */
@@ -115,7 +143,7 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
   }
 
   /** Returns whether one string type can hold all values of another. Collations do not matter. */
-  static boolean holds(DataType to, DataType from) {
+  public static boolean holds(DataType to, DataType from) {
     if (!(to instanceof TextType wide) || wide.length.isEmpty()) {
       return true;
     }

@@ -1,5 +1,8 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.encoding.Datums;
+import io.arrowraft.table.encoding.DecimalLayout;
+import io.arrowraft.table.encoding.NestedLayout;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
@@ -9,7 +12,7 @@ import java.util.Map;
  * Appends values in their stored form to a growing buffer. A value has the same bytes as a column
  * of a row and as an entry of a nested value.
  */
-final class ValueWriter {
+public final class ValueWriter {
   private byte[] data = new byte[256];
   private int length;
 
@@ -18,16 +21,16 @@ final class ValueWriter {
 
   private int entryCount;
 
-  void reset() {
+  public void reset() {
     length = 0;
     entryCount = 0;
   }
 
-  int length() {
+  public int length() {
     return length;
   }
 
-  void copy(int from, int to, byte[] target, int at) {
+  public void copy(int from, int to, byte[] target, int at) {
     System.arraycopy(data, from, target, at, to - from);
   }
 
@@ -41,17 +44,17 @@ final class ValueWriter {
     }
   }
 
-  void signed(long value) {
+  public void signed(long value) {
     littleEndian(
         value,
         value == (byte) value ? 1 : value == (short) value ? 2 : value == (int) value ? 4 : 8);
   }
 
-  void unsigned(long value) {
+  public void unsigned(long value) {
     littleEndian(value, value >>> 8 == 0 ? 1 : value >>> 16 == 0 ? 2 : value >>> 32 == 0 ? 4 : 8);
   }
 
-  void floating(double value) {
+  public void floating(double value) {
     littleEndian(Long.reverseBytes(Datums.orderedBits(value)), 8);
   }
 
@@ -62,7 +65,7 @@ final class ValueWriter {
     }
   }
 
-  void decimal(long unscaled, DecimalLayout layout) {
+  public void decimal(long unscaled, DecimalLayout layout) {
     reserve(layout.size() + 2);
     length = layout.write(unscaled, data, length);
   }
@@ -72,14 +75,14 @@ final class ValueWriter {
     length = layout.write(value, data, length);
   }
 
-  void bytes(byte[] value) {
+  public void bytes(byte[] value) {
     reserve(value.length);
     System.arraycopy(value, 0, data, length, value.length);
     length += value.length;
   }
 
   /** Appends a canonical value of a declared type. */
-  void value(DataType declared, Object canonical) {
+  public void value(DataType declared, Object canonical) {
     if (declared instanceof DataType.Unsigned unsigned) {
       unsigned(unsigned.bitsOf(canonical));
       return;

@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.CorruptRowException;
+import io.arrowraft.table.error.ValueException;
 import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantException;
 import io.arrowraft.table.variant.VariantParser;

@@ -1,5 +1,7 @@
 package io.arrowraft.table;
 
+import io.arrowraft.table.error.ValueException;
+
 /** The type of an untyped NULL, which is its only value. It can be widened to any type. */
 record VoidType() implements DataType.Domain {
   @Override

@@ -11,12 +11,12 @@
  *   <li>A schema object is valid by construction. A builder rejects an inconsistent schema with an
  *       error that names the column and the rule.
  *   <li>Decoders check every length against the available bytes. Corrupt data causes a {@link
- *       io.arrowraft.table.CorruptRowException}.
+ *       io.arrowraft.table.error.CorruptRowException}.
  * </ol>
  *
  * <p>Threading: schema types and static codecs are immutable and thread-safe. {@link
- * io.arrowraft.table.RowWriter}, {@link io.arrowraft.table.KeyBuilder}, {@link
- * io.arrowraft.table.RowLayout} and {@link io.arrowraft.table.RowReader} reuse buffers and are not
- * thread-safe.
+ * io.arrowraft.table.row.RowWriter}, {@link io.arrowraft.table.encoding.KeyBuilder}, {@link
+ * io.arrowraft.table.encoding.RowLayout} and {@link io.arrowraft.table.row.RowReader} reuse buffers
+ * and are not thread-safe.
  */
 package io.arrowraft.table;

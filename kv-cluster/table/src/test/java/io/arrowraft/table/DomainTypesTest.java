@@ -3,6 +3,11 @@ package io.arrowraft.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.encoding.KeyBuilder;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.time.Period;
 import java.time.temporal.ChronoUnit;

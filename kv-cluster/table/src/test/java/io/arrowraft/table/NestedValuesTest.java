@@ -12,6 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.arrowraft.table.codec.TableSchemaCodec;
+import io.arrowraft.table.error.CorruptRowException;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
+import io.arrowraft.table.row.RowReader;
+import io.arrowraft.table.row.RowWriter;
+import io.arrowraft.table.row.TableKeys;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;

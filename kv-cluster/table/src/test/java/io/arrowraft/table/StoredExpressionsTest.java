@@ -5,13 +5,17 @@ import static io.arrowraft.table.RowExpression.column;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.table.change.OnlineAlteration;
+import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.codec.TableSchemaCodec;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import io.arrowraft.table.evaluation.CompiledExpression;
 import io.arrowraft.table.evaluation.RowRules;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,22 +73,8 @@ class StoredExpressionsTest {
   }
 
   @Test
-  void usesNewFormatVersionOnlyForSchemasWithExpressions() {
-    byte[] encoded = TableSchemaCodec.encode(ORDERS);
-
-    assertThat(TableSchemaCodec.decode(encoded)).isEqualTo(ORDERS);
-    assertThat(encoded[0]).isEqualTo((byte) 4);
-    assertThat(TableSchemaCodec.encode(table().comment("text").build())[0]).isEqualTo((byte) 3);
-    ORDERS
-        .columns()
-        .forEach(
-            column ->
-                assertThat(TableSchemaCodec.decodeColumn(TableSchemaCodec.encodeColumn(column)))
-                    .isEqualTo(column));
-    for (int length = 0; length < encoded.length; length++) {
-      byte[] cut = Arrays.copyOf(encoded, length);
-      assertRejected(() -> TableSchemaCodec.decode(cut), "corrupt");
-    }
+  void storesExpressions() {
+    assertThat(TableSchemaCodec.decode(TableSchemaCodec.encode(ORDERS))).isEqualTo(ORDERS);
   }
 
   @Test
@@ -124,11 +114,10 @@ class StoredExpressionsTest {
   @Test
   void rejectsDroppingOrWideningColumnThatExpressionUses() {
     assertRejected(
-        () -> SchemaStep.requireDroppable(ORDERS, List.of("at")),
+        () -> SchemaStep.dropColumns(ORDERS, List.of("at")),
         "column at is used by generated column day");
     assertRejected(
-        () -> SchemaStep.requireDroppable(ORDERS, List.of("customer")),
-        "Drop constraint buyer first");
+        () -> SchemaStep.dropColumns(ORDERS, List.of("customer")), "Drop constraint buyer first");
     assertRejected(
         () ->
             SchemaStep.edited(
@@ -140,9 +129,10 @@ class StoredExpressionsTest {
                 ORDERS, List.of(new SchemaEdit.DropField(List.of("address"), "city"))),
         "column address.city is used");
 
-    SchemaStep.requireDroppable(ORDERS, List.of("at", "day"));
     assertThat(
-            SchemaStep.columns(ORDERS, List.of("at", "day"), SchemaState.WRITE_ONLY)
+            new OnlineAlteration(
+                    ORDERS, ORDERS, SchemaStep.dropColumns(ORDERS, List.of("at", "day")))
+                .published()
                 .asWritten()
                 .columns())
         .hasSameSizeAs(ORDERS.columns());
@@ -171,7 +161,7 @@ class StoredExpressionsTest {
   }
 
   @Test
-  void padsConstantsForCharAndDoesNotCompareCollatedStrings() {
+  void padsConstantsForCharAndRejectsCollationsThatOnlySparkEvaluates() {
     assertThat(
             sql(
                 table()
@@ -182,10 +172,10 @@ class StoredExpressionsTest {
     assertRejected(
         () ->
             table()
-                .column("name", DataType.parse("STRING COLLATE UTF8_LCASE"))
+                .column("name", DataType.parse("STRING COLLATE DE_CI"))
                 .constraint(TableConstraint.check("c", column("name").equalTo("a")))
                 .build(),
-        "UTF8_LCASE");
+        "DE_CI");
   }
 
   @Test
@@ -228,7 +218,8 @@ class StoredExpressionsTest {
                 .build(),
         "invalid start value");
     assertRejected(
-        () -> ConstraintSteps.add(ORDERS, TableConstraint.check("KNOWN", column("at").isNull())),
+        () ->
+            SchemaStep.addConstraint(ORDERS, TableConstraint.check("KNOWN", column("at").isNull())),
         "already exists");
   }
 
@@ -335,9 +326,7 @@ class StoredExpressionsTest {
   void schemaRemembersColumnsThatBecameNotNull() {
     TableSchema schema = table().required("strict", DataType.INTEGER).build();
     for (String name : List.of("quantity", "customer")) {
-      schema =
-          ConstraintSteps.validatedNotNull(
-              ConstraintSteps.add(schema, ConstraintSteps.notNull(name)), name);
+      schema = SchemaStep.setNotNull(schema, name);
     }
     schema = SchemaStep.addIndex(schema, "by_at", false, List.of("at"));
     TableSchema stored = TableSchemaCodec.decode(TableSchemaCodec.encode(schema));

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
+import io.arrowraft.table.row.TableKeys;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -3,6 +3,12 @@ package io.arrowraft.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.table.codec.TableSchemaCodec;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
+import io.arrowraft.table.row.RowReader;
+import io.arrowraft.table.row.RowWriter;
+import io.arrowraft.table.row.TableKeys;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.arrowraft.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.table.error.ValueException;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.HexFormat;

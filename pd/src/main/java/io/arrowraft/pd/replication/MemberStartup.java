@@ -78,8 +78,6 @@ final class MemberStartup {
       }
       if (stored.needsToJoin(config)) {
         join(stored, identity);
-      } else if (stored.needsIdentity()) {
-        begin(stored, stored.identified(config, state, callbacks.address()));
       } else if (stored.needsToBootstrap()) {
         bootstrap(stored, identity);
       } else {

@@ -115,10 +115,7 @@ public final class StateRecordStore {
             + " bytes) or an unknown version");
   }
 
-  /**
-   * Returns this member's persisted identity. Returns empty for a new data directory, and for a
-   * legacy single-member directory that predates stored identities.
-   */
+  /** Returns this member's persisted identity, or empty for a new data directory. */
   Optional<MemberIdentity> identity() {
     byte[] value = engine.get(FAMILY, IDENTITY_KEY);
     return value == null

@@ -24,11 +24,6 @@ record StoredMember(
     Optional<Membership> membership,
     List<StateWrite> records,
     Optional<GroupLogState> log) {
-  /**
-   * Member id assumed for a legacy data directory without a stored identity. Such directories
-   * always belong to a single-member group.
-   */
-  private static final long UNNAMED_ID = 1;
 
   static final StateRecordStore.Position START =
       new StateRecordStore.Position(
@@ -71,14 +66,6 @@ record StoredMember(
   }
 
   /**
-   * Returns whether this is a legacy single-member data directory, which has applied state but no
-   * stored member id.
-   */
-  boolean needsIdentity() {
-    return hasNoId() && applied.isPresent();
-  }
-
-  /**
    * Returns the log position and membership of the state, or empty for a new member without state.
    */
   Optional<StateRecordStore.Mark> mark() {
@@ -88,19 +75,6 @@ record StoredMember(
   /** The initial identity, records and log position of a member. */
   record InitialState(
       MemberIdentity identity, List<StateWrite> records, StateRecordStore.Mark mark) {}
-
-  /**
-   * Creates the identity and member record that a legacy single-member directory lacks.
-   *
-   * @param state updated with the member record
-   * @param address address of this member
-   */
-  InitialState identified(GroupConfig config, PdState state, String address) {
-    return new InitialState(
-        MemberIdentity.newBuilder().setMemberId(UNNAMED_ID).build(),
-        List.of(state.putMember(member(UNNAMED_ID, config.name(), address))),
-        new StateRecordStore.Mark(applied.orElseThrow(), Membership.ofVoters(UNNAMED_ID)));
-  }
 
   /**
    * Creates the state that precedes the first log entry, which is identical on all initial members.

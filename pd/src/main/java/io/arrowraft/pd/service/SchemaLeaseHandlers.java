@@ -1,15 +1,21 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.keys.Timestamp;
+import io.arrowraft.pd.schema.LeaseRevocations;
+import io.arrowraft.pd.schema.SchemaLeaseRegistry.Holder;
 import io.arrowraft.proto.pd.AcquireSchemaLeaseResponse;
+import io.arrowraft.proto.pd.ReleaseSchemaLeasesResponse;
 import io.arrowraft.proto.pd.RevokeSchemaLeasesResponse;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
 import io.arrowraft.proto.pd.SchemaLeasesGrpc;
-import io.arrowraft.runtime.rpc.ProtocolVersion;
+import io.arrowraft.proto.pd.WatchSchemaLeasesRequest;
+import io.arrowraft.proto.pd.WatchSchemaLeasesResponse;
+import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.util.concurrent.CompletableFuture;
 
-/** Handles the RPCs that acquire and revoke schema leases. */
+/** Handles the RPCs that acquire, revoke and release schema leases. */
 final class SchemaLeaseHandlers {
   private final LeaderState leader;
 
@@ -18,6 +24,7 @@ final class SchemaLeaseHandlers {
   }
 
   void bind(PdRpcBindings bindings) {
+    LeaseRevocations revocations = new LeaseRevocations(leader.schemaLeases(), bindings.loop());
     bindings.always(
         SchemaLeasesGrpc.getAcquireSchemaLeaseMethod(),
         SchemaLeaseRequest::getHeader,
@@ -27,30 +34,68 @@ final class SchemaLeaseHandlers {
                     issued ->
                         AcquireSchemaLeaseResponse.newBuilder()
                             .setHeader(ok)
-                            .setGranted(acquire(request))
+                            .setGranted(
+                                leader
+                                    .schemaLeases()
+                                    .acquire(
+                                        request.getTableId(),
+                                        holder(call, request.getHolder()),
+                                        request.getTimestamp()))
                             .build()));
     bindings.always(
         SchemaLeasesGrpc.getRevokeSchemaLeasesMethod(),
         SchemaLeaseRequest::getHeader,
         (request, ok, call) ->
             requireIssued(request)
+                .thenCompose(
+                    now ->
+                        revocations.revoke(
+                            request.getTableId(),
+                            holder(call, request.getHolder()),
+                            request.getTimestamp(),
+                            now))
                 .thenApply(
-                    issued ->
+                    latest ->
                         RevokeSchemaLeasesResponse.newBuilder()
                             .setHeader(ok)
-                            .setLatestStart(revoke(request))
+                            .setLatestStart(latest)
                             .build()));
+    bindings.always(
+        SchemaLeasesGrpc.getWatchSchemaLeasesMethod(),
+        WatchSchemaLeasesRequest::getHeader,
+        (request, ok, call) ->
+            revocations
+                .watch(holder(call, request.getHolder()))
+                .thenApply(
+                    revoked ->
+                        WatchSchemaLeasesResponse.newBuilder()
+                            .setHeader(ok)
+                            .putAllRevokedBefore(revoked)
+                            .build()));
+    bindings.always(
+        SchemaLeasesGrpc.getReleaseSchemaLeasesMethod(),
+        SchemaLeaseRequest::getHeader,
+        (request, ok, call) -> {
+          revocations.release(
+              request.getTableId(), holder(call, request.getHolder()), request.getTimestamp());
+          return CompletableFuture.completedFuture(
+              ReleaseSchemaLeasesResponse.newBuilder().setHeader(ok).build());
+        });
+  }
+
+  private static Holder holder(RpcCall call, long id) {
+    return new Holder(call.caller().certificate(), id);
   }
 
   /**
    * Rejects a timestamp in the future. Allocating a timestamp also confirms that this member is
    * still the leader, so every timestamp of its successor is greater than the one in the request.
    */
-  private CompletableFuture<Void> requireIssued(SchemaLeaseRequest request) {
+  private CompletableFuture<Timestamp> requireIssued(SchemaLeaseRequest request) {
     return leader
         .timestamps()
         .next(1)
-        .thenAccept(
+        .thenApply(
             now -> {
               if (Long.compareUnsigned(request.getTimestamp(), now) > 0) {
                 throw new RpcException(
@@ -59,23 +104,7 @@ final class SchemaLeaseHandlers {
                         + Long.toUnsignedString(request.getTimestamp())
                         + " has not been issued yet. Use a timestamp from this placement driver.");
               }
+              return new Timestamp(now);
             });
-  }
-
-  private boolean acquire(SchemaLeaseRequest request) {
-    return leader
-        .schemaLeases()
-        .acquire(request.getTableId(), request.getHolder(), request.getTimestamp());
-  }
-
-  private long revoke(SchemaLeaseRequest request) {
-    long latestStart =
-        leader
-            .schemaLeases()
-            .revoke(request.getTableId(), request.getHolder(), request.getTimestamp());
-    // While a member of an older release can become the leader, leases may go unregistered.
-    return leader.state().clusterVersion().isAtLeast(ProtocolVersion.TRACKS_SCHEMA_LEASES)
-        ? latestStart
-        : request.getTimestamp();
   }
 }

@@ -12,19 +12,40 @@ class SchemaLeaseRegistryTest {
 
   @Test
   void reportsOnlyLeasesOfOtherClientsOnSameTable() {
-    assertThat(registry.acquire(1, 7, 10)).isTrue();
-    assertThat(registry.acquire(2, 8, 11)).isTrue();
+    assertThat(registry.acquire(1, holder(7), 10)).isTrue();
+    assertThat(registry.acquire(2, holder(8), 11)).isTrue();
 
-    assertThat(registry.revoke(1, 7, 20)).isZero();
-    assertThat(registry.revoke(1, 8, 20)).isEqualTo(10);
+    assertThat(revoke(1, 7, 20)).isZero();
+    assertThat(revoke(1, 8, 20)).isEqualTo(10);
   }
 
   @Test
   void deniesLeaseOnSchemaThatWasReadBeforeRevocation() {
-    registry.revoke(1, 7, 20);
+    revoke(1, 7, 20);
 
-    assertThat(registry.acquire(1, 8, 19)).isFalse();
-    assertThat(registry.acquire(1, 8, 20)).isTrue();
+    assertThat(registry.acquire(1, holder(8), 19)).isFalse();
+    assertThat(registry.acquire(1, holder(8), 20)).isTrue();
+  }
+
+  @Test
+  void releaseCoversOnlyEarlierLeasesOfTheSameCertificate() {
+    registry.acquire(1, holder(7), 10);
+    registry.acquire(1, holder(7), 30);
+
+    registry.release(1, new SchemaLeaseRegistry.Holder("mallory", 7), 20);
+    assertThat(revoke(1, 8, 20)).isEqualTo(20);
+    registry.release(1, holder(7), 20);
+    assertThat(revoke(1, 8, 20)).isZero();
+    assertThat(revoke(1, 8, 40)).isEqualTo(30);
+  }
+
+  private static SchemaLeaseRegistry.Holder holder(long id) {
+    return new SchemaLeaseRegistry.Holder("app", id);
+  }
+
+  private long revoke(long table, long caller, long before) {
+    registry.revoke(table, before);
+    return registry.latestStart(table, holder(caller), before);
   }
 
   private record Event(long table, long holder, long timestamp) {}
@@ -39,7 +60,7 @@ class SchemaLeaseRegistryTest {
       if (random.nextInt(100) == 0) {
         registry.reset(now);
       } else if (random.nextInt(3) == 0) {
-        long reported = registry.revoke(event.table(), event.holder(), event.timestamp());
+        long reported = revoke(event.table(), event.holder(), event.timestamp());
         revocations.add(event);
         assertThat(leases)
             .noneMatch(
@@ -48,7 +69,7 @@ class SchemaLeaseRegistryTest {
                         && lease.holder() != event.holder()
                         && lease.timestamp() < event.timestamp()
                         && lease.timestamp() > reported);
-      } else if (registry.acquire(event.table(), event.holder(), event.timestamp())) {
+      } else if (registry.acquire(event.table(), holder(event.holder()), event.timestamp())) {
         leases.add(event);
         assertThat(revocations)
             .noneMatch(

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.catalog;
 
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;

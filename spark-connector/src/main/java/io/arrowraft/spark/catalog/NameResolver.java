@@ -1,12 +1,12 @@
 package io.arrowraft.spark.catalog;
 
-import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.error.SchemaException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

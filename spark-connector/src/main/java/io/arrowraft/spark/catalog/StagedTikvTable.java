@@ -1,10 +1,6 @@
 package io.arrowraft.spark.catalog;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.spark.catalog.ddl.ColumnDefaults;
-import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
-import io.arrowraft.spark.catalog.ddl.InheritedKeys;
-import io.arrowraft.spark.catalog.ddl.TableProperties;
 import io.arrowraft.spark.cluster.IdempotentWrite;
 import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
@@ -12,6 +8,10 @@ import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvWriteOptions;
+import io.arrowraft.spark.shared.ddl.ColumnDefaults;
+import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
+import io.arrowraft.spark.shared.ddl.InheritedKeys;
+import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.spark.write.ImportWrite;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.TableName;

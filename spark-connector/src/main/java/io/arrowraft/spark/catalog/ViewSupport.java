@@ -1,7 +1,8 @@
 package io.arrowraft.spark.catalog;
 
-import io.arrowraft.client.internal.table.ViewDefinition;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.cluster.ClusterCatalog;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import org.apache.spark.sql.connector.catalog.RelationCatalog;
 import org.apache.spark.sql.connector.catalog.TableSummary;
 import org.apache.spark.sql.connector.catalog.View;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 
 /**
@@ -142,13 +144,28 @@ public interface ViewSupport extends ConnectorCatalog, RelationCatalog {
   private ViewDefinition fromSpark(View view) {
     return new ViewDefinition(
         view.queryText(),
-        view.schema().json(),
+        new StructType(
+                Stream.of(view.schema().fields())
+                    .map(ViewSupport::storable)
+                    .toArray(StructField[]::new))
+            .json(),
         List.of(view.queryColumnNames()),
         Optional.ofNullable(view.schemaMode()),
         Optional.ofNullable(view.currentCatalog()).filter(catalog -> !catalog.equals(name())),
         List.of(view.currentNamespace()),
         view.sqlConfigs(),
         view.properties());
+  }
+
+  /**
+   * Spark cannot parse the JSON that it writes for a collated CHAR or VARCHAR, unless the length is
+   * in the metadata.
+   */
+  private static StructField storable(StructField column) {
+    return column.dataType().existsRecursively(CollationCalls::isCollatedString)
+        ? CharVarcharUtils.replaceCharVarcharWithStringInSchema(new StructType().add(column))
+            .fields()[0]
+        : column;
   }
 
   private View toSpark(ViewDefinition view) {

@@ -1,15 +1,15 @@
 package io.arrowraft.spark.changelog;
 
-import io.arrowraft.client.internal.keyvalue.CommittedChange;
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.kv.keyvalue.CommittedChange;
 import io.arrowraft.spark.changelog.TableHistory.Span;
 import io.arrowraft.spark.changelog.reader.ChangePages;
 import io.arrowraft.spark.changelog.reader.ChangeTask;
 import io.arrowraft.spark.options.ChangelogOptions;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

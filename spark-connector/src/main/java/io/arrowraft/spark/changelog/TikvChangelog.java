@@ -1,7 +1,6 @@
 package io.arrowraft.spark.changelog;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.catalog.ddl.ReservedColumns;
 import io.arrowraft.spark.changelog.reader.ChangeRows;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
@@ -9,7 +8,8 @@ import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.ddl.ReservedColumns;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.PrimaryKey;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;

@@ -1,16 +1,15 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.Tables;
+import io.arrowraft.catalog.change.SchemaChange;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.catalog.stage.TableRestore;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableRestore;
-import io.arrowraft.client.internal.table.TableRestorePlan;
-import io.arrowraft.client.internal.table.Tables;
-import io.arrowraft.client.internal.table.ViewDefinition;
-import io.arrowraft.client.internal.table.change.SchemaChange;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.NameMatching;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.error.ClusterFailures;
@@ -21,7 +20,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.spark.sql.internal.SQLConf;
 
@@ -46,12 +44,12 @@ public final class ClusterCatalog {
 
   /** Creates a namespace. Returns false if it already exists. */
   public boolean createNamespace(String namespace, Map<String, String> properties) {
-    return await(tables -> tables.createNamespace(namespace, properties, nameMatching()));
+    return await(tables -> tables.namespaces().create(namespace, properties, nameMatching()));
   }
 
   /** Updates namespace properties. An empty value removes a property. */
   public void alterNamespace(String namespace, Map<String, Optional<String>> properties) {
-    await(tables -> tables.alterNamespace(namespace, properties));
+    await(tables -> tables.namespaces().alter(namespace, properties));
   }
 
   public void dropNamespace(String namespace, boolean withTables) {
@@ -59,7 +57,7 @@ public final class ClusterCatalog {
         tables ->
             withTables
                 ? tables.dropNamespaceWithTables(namespace)
-                : tables.dropNamespace(namespace));
+                : tables.namespaces().drop(namespace));
   }
 
   /** Applies a schema change and waits until all clients use the new schema. */
@@ -71,6 +69,7 @@ public final class ClusterCatalog {
     await(
         tables ->
             tables
+                .alter()
                 .renameTable(from.toString(), to.toString(), nameMatching())
                 .thenCompose(SchemaJob::done));
   }
@@ -106,28 +105,24 @@ public final class ClusterCatalog {
     return await(tables -> tables.views().rename(from, to, nameMatching()));
   }
 
-  /**
-   * Prepares to return a table to its state at a past timestamp, and runs the restore if {@code
-   * check} accepts the plan. Returns the number of restored rows.
-   */
-  public long restore(
-      TableName table, long at, Optional<TableName> newName, Consumer<TableRestorePlan> check) {
+  /** Returns a table to its state at a past timestamp, and returns the number of restored rows. */
+  public long restore(TableName table, long at, Optional<TableName> newName) {
     NameMatching matching = nameMatching();
     try (TableRestore restore =
-        await(tables -> tables.restore(table, new Timestamp(at), newName, matching))) {
-      check.accept(restore.plan());
+        await(tables -> tables.stages().restore(table, new Timestamp(at), newName, matching))) {
+
       return await(tables -> restore.run());
     }
   }
 
   /** Starts staging rows for a new table. */
   public StagedRows stage(TableDefinition definition) {
-    return new StagedRows(location, await(tables -> tables.stage(definition)));
+    return new StagedRows(location, await(tables -> tables.stages().stage(definition)));
   }
 
   /** Starts staging replacement rows for an existing table. */
   public StagedRows stageLike(TableSchema table) {
-    return new StagedRows(location, await(tables -> tables.stageLike(table)));
+    return new StagedRows(location, await(tables -> tables.stages().stageLike(table)));
   }
 
   private <T> T await(Function<Tables, CompletableFuture<T>> work) {

@@ -1,18 +1,13 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.coprocessor.QueryTag;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.ViewDefinition;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.txn.ClusterTime;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
@@ -23,6 +18,11 @@ import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.coprocessor.QueryTag;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.ClusterTime;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.spark.cluster.connection.ClusterHistory;
 import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.KeyValueSource;
@@ -38,9 +38,9 @@ import io.arrowraft.spark.read.columnar.ReadTask;
 import io.arrowraft.spark.write.transaction.CommitMarker;
 import io.arrowraft.spark.write.transaction.DistributedRowTransaction;
 import io.arrowraft.spark.write.transaction.RowTransaction;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +104,7 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public List<String> namespaces() {
-    return call(client -> client.tables().namespaces());
+    return call(client -> client.tables().namespaces().list());
   }
 
   @Override
@@ -176,7 +176,7 @@ public final class ConnectedCluster implements TikvCluster {
   @Override
   public boolean replaceTable(TableDefinition definition) {
     return runIfTableExists(
-        client -> client.tables().replaceTable(definition).thenCompose(SchemaJob::done));
+        client -> client.tables().alter().replaceTable(definition).thenCompose(SchemaJob::done));
   }
 
   @Override
@@ -248,7 +248,7 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public Map<String, String> namespace(String namespace) {
-    return call(client -> client.tables().namespace(namespace));
+    return call(client -> client.tables().namespaces().properties(namespace));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.stage.StageWriter;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.StageWriter;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ClusterLocation;
@@ -36,6 +36,7 @@ public final class ImportWriter {
     writer =
         client
             .tables()
+            .stages()
             .stageWriter(
                 target.state(), Math.max(BUFFER_BYTES_MIN, Math.min(BUFFER_BYTES_MAX, share)));
   }

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.cluster;
 
-import io.arrowraft.client.internal.txn.ClusterTime;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.kv.txn.ClusterTime;
 import io.arrowraft.spark.error.TikvException;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,11 +1,11 @@
 package io.arrowraft.spark.cluster;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.coprocessor.RegionRanges;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.coprocessor.RegionRanges;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.RangeStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

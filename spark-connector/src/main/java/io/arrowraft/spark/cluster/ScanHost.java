@@ -1,6 +1,6 @@
 package io.arrowraft.spark.cluster;
 
-import io.arrowraft.client.internal.coprocessor.QueryTag;
+import io.arrowraft.kv.coprocessor.QueryTag;
 import java.util.Optional;
 import java.util.OptionalInt;
 

@@ -1,12 +1,12 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.record.StreamMarkers;
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.StoredRow;
+import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.StoredRow;
-import io.arrowraft.client.internal.table.TableStage;
-import io.arrowraft.client.internal.table.schema.StreamMarkers;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.spark.cluster.connection.SharedClients;

@@ -1,12 +1,12 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.ViewDefinition;
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.cluster.connection.ClusterHistory;
 import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.KeyValueSource;

@@ -3,7 +3,7 @@ package io.arrowraft.spark.extensions;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.ChangeFeed;
 import io.arrowraft.spark.changelog.reader.ChangeRows;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.spark.write.StreamUpserts;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.TimestampedScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.read.pushdown.TikvSample;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.TikvSample;
 import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;

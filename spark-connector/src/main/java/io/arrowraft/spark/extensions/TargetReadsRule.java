@@ -1,7 +1,8 @@
 package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.write.TargetReads;
 import java.util.List;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -33,7 +34,7 @@ final class TargetReadsRule extends Rule<LogicalPlan> {
       if (node instanceof InMemoryRelation cache) {
         requireOtherTables(cache, written);
       } else if (writeOf(node) instanceof TargetReads.Holder holder) {
-        nodes.forEach(each -> Trees.scanOf(each).ifPresent(holder.targetReads()::add));
+        nodes.forEach(each -> ScanRelations.scanOf(each).ifPresent(holder.targetReads()::add));
       }
     }
     return plan;

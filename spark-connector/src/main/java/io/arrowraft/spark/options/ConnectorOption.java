@@ -6,9 +6,9 @@ import static io.arrowraft.spark.options.OptionType.atLeast;
 import static io.arrowraft.spark.options.OptionType.oneOf;
 import static io.arrowraft.spark.options.OptionType.range;
 
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.spark.error.TikvException;
 import java.util.List;
 import java.util.Locale;

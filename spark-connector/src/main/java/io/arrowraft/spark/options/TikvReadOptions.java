@@ -1,6 +1,6 @@
 package io.arrowraft.spark.options;
 
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.spark.error.TikvException;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.plan.KeySet;
-import io.arrowraft.spark.read.pushdown.JoinKeys;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.pushdown.JoinKeys;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.Column;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.arrowraft.spark.read;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.read.pushdown.TikvKeyRanges;
+import io.arrowraft.spark.shared.pushdown.TikvKeyRanges;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.SortKey;
-import io.arrowraft.spark.read.pushdown.TikvOrder;
+import io.arrowraft.spark.shared.pushdown.TikvOrder;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.Iterator;
@@ -28,7 +28,10 @@ final class KeyOrder {
   private static List<Integer> positions(TableSchema table) {
     return table.primaryKeyColumns().stream()
         .takeWhile(
-            column -> !column.type().isFloating() && column.type().kind() != DataType.Kind.JSON)
+            column ->
+                !column.type().isFloating()
+                    && column.collation().isEmpty()
+                    && column.type().kind() != DataType.Kind.JSON)
         .map(column -> table.indexOf(column.id()))
         .toList();
   }

@@ -2,10 +2,10 @@ package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.KeySet;
-import io.arrowraft.spark.read.pushdown.JoinKeys;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.TikvExpressions;
-import io.arrowraft.spark.read.pushdown.TikvFilters;
+import io.arrowraft.spark.shared.pushdown.JoinKeys;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.TikvExpressions;
+import io.arrowraft.spark.shared.pushdown.TikvFilters;
 import io.arrowraft.table.Column;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.read.RegionPlan;
 import io.arrowraft.coprocessor.read.RegionSlice;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.statistics.RangeSize;
-import io.arrowraft.spark.types.SparkTypes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

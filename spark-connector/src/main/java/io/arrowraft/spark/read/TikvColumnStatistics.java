@@ -1,7 +1,7 @@
 package io.arrowraft.spark.read;
 
 import io.arrowraft.spark.read.access.FilteredRows;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.spark.statistics.ColumnDistribution;
 import io.arrowraft.spark.statistics.ValueHistogram;
 import io.arrowraft.table.DataType;

@@ -3,18 +3,20 @@ package io.arrowraft.spark.read;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.read.pushdown.HiddenColumn;
-import io.arrowraft.spark.read.pushdown.NestedColumns;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.OrderedPushDown;
-import io.arrowraft.spark.read.pushdown.PlanningSession;
-import io.arrowraft.spark.read.pushdown.TikvAggregates;
-import io.arrowraft.spark.read.pushdown.TikvExpressions;
-import io.arrowraft.spark.read.pushdown.TikvFilters;
-import io.arrowraft.spark.read.pushdown.TikvOrder;
-import io.arrowraft.spark.read.pushdown.TikvSample;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.pushdown.HiddenColumn;
+import io.arrowraft.spark.shared.pushdown.NestedColumns;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.OrderedPushDown;
+import io.arrowraft.spark.shared.pushdown.PlanningSession;
+import io.arrowraft.spark.shared.pushdown.TikvAggregates;
+import io.arrowraft.spark.shared.pushdown.TikvExpressions;
+import io.arrowraft.spark.shared.pushdown.TikvFilters;
+import io.arrowraft.spark.shared.pushdown.TikvOrder;
+import io.arrowraft.spark.shared.pushdown.TikvSample;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -228,6 +230,14 @@ public final class TikvScanBuilder
     }
     Map<Integer, DataType> pruned = new HashMap<>();
     for (StructField field : required.fields()) {
+      // The SQL server reads collated columns as binary strings.
+      schema
+          .column(field.name())
+          .filter(
+              column ->
+                  column.type() instanceof TextType
+                      && CollationCalls.isBinaryString(field.dataType()))
+          .ifPresent(column -> pruned.put(schema.indexOf(column.id()), DataType.STRING));
       schema
           .column(field.name())
           .filter(column -> column.type().isNested())

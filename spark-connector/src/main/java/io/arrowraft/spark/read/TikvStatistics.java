@@ -2,7 +2,7 @@ package io.arrowraft.spark.read;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.spark.read.access.FilteredRows;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.spark.statistics.ColumnDistribution;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.table.Column;

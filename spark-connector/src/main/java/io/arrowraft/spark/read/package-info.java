@@ -1,6 +1,6 @@
 /**
  * Driver-side scan planning, from Spark's pushdown calls to statistics and tasks. The subpackages
- * translate expressions ({@link io.arrowraft.spark.read.pushdown read.pushdown}), choose indexes
+ * translate expressions ({@link io.arrowraft.spark.shared.pushdown read.pushdown}), choose indexes
  * ({@link io.arrowraft.spark.read.access read.access}), read batches on executors ({@link
  * io.arrowraft.spark.read.columnar read.columnar}) and scan key-value pairs ({@link
  * io.arrowraft.spark.read.keyvalue read.keyvalue}).

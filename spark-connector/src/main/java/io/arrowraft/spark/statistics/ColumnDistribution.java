@@ -1,7 +1,7 @@
 package io.arrowraft.spark.statistics;
 
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 
 /**
  * The distribution of a column's values at the time it was analyzed.

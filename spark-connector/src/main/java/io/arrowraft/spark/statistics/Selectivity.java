@@ -2,7 +2,7 @@ package io.arrowraft.spark.statistics;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;

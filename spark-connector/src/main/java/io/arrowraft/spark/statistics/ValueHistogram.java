@@ -2,8 +2,8 @@ package io.arrowraft.spark.statistics;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.read.pushdown.KeyDatums;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.spark.shared.pushdown.KeyDatums;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.cluster.ImportWriter;
-import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import java.util.ArrayList;
 import java.util.List;

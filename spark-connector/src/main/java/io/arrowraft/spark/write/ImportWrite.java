@@ -5,7 +5,7 @@ import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvWriteOptions;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.spark.write.transaction.TableRead;
 import io.arrowraft.table.TableSchema;

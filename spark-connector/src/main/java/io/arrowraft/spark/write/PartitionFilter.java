@@ -1,11 +1,11 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.types.CatalystValues;
-import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.table.PartitionKeys;
+import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.PartitionKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

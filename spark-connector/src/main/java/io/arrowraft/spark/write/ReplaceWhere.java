@@ -1,11 +1,11 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvWriteOptions;
-import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.io.Serializable;

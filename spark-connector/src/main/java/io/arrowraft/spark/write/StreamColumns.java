@@ -1,9 +1,9 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.types.CatalystValues;
-import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.NestedValues;

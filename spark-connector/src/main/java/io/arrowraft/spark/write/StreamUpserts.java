@@ -2,8 +2,8 @@ package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;

@@ -2,13 +2,13 @@ package io.arrowraft.spark.write;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.cluster.IdempotentWrite;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.TableRead;
 import io.arrowraft.spark.write.transaction.WrittenPartitions;
 import io.arrowraft.table.Partitioning;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.arrowraft.spark.write;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.read.StampedOptions;
 import io.arrowraft.spark.read.TikvScanBuilder;
-import io.arrowraft.spark.read.pushdown.RowIdColumn;
+import io.arrowraft.spark.shared.pushdown.RowIdColumn;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.StreamBatch;
 import java.util.Optional;

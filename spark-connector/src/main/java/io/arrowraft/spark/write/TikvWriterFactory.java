@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.read.pushdown.RowIdColumn;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.pushdown.RowIdColumn;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.spark.write.transaction.RowSink;
 import io.arrowraft.table.TableSchema;

@@ -1,11 +1,11 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.options.TikvWriteOptions.Mode;
-import io.arrowraft.spark.read.pushdown.RowIdColumn;
+import io.arrowraft.spark.shared.pushdown.RowIdColumn;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -160,7 +160,7 @@ class TikvScanBuilderTest {
     }
 
     private static StructType schema() {
-      return io.arrowraft.spark.types.SparkTypes.schema(SCHEMA);
+      return io.arrowraft.spark.shared.types.SparkTypes.schema(SCHEMA);
     }
 
     Predicate condition(int depth) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.read.access.FilteredRows;
-import io.arrowraft.spark.read.pushdown.PlanningSession;
+import io.arrowraft.spark.shared.pushdown.PlanningSession;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.TableStatistics;
 import io.arrowraft.table.DataType;
@@ -45,7 +45,7 @@ class TikvStatisticsTest {
 
   @Test
   void limitCapsRowsPerRegion() {
-    ScanSpec first = ALL.withTopN(io.arrowraft.spark.read.pushdown.TikvOrder.NONE, 10);
+    ScanSpec first = ALL.withTopN(io.arrowraft.spark.shared.pushdown.TikvOrder.NONE, 10);
     assertThat(statistics(first, 4, 1 << 30, 8_000_000).numRows()).hasValue(40);
   }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.read.pushdown.KeyDatums;
+import io.arrowraft.spark.shared.pushdown.KeyDatums;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;

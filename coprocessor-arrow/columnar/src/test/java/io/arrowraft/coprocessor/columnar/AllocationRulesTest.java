@@ -61,7 +61,7 @@ class AllocationRulesTest {
           "a constant of the plan, or an index of its columns",
           "LiteralVectors.bytesOf Expressions.columnsOf Like.bytesOf Like.parse CaseTable.decode"
               + " CaseTable.<init> ZoneRulesCodec.decode LambdaFunction.<init>"
-              + " CompleteGroupFilter.<init>",
+              + " CompleteGroupFilter.<init> CollationFunction.<init>",
           "the size of a number, a digest or a time unit name",
           "RowFunctionEvaluator.set HllRegister.hash DateTrunc.nameOf Envelope.begin Envelope.open",
           "one scalar of a stored variant",

@@ -30,7 +30,7 @@ import org.apache.arrow.memory.BufferAllocator;
  * of "b", followed by 4 more of "a", can be returned as the groups (a, 3), (b, 2) and (a, 4).
  *
  * <p>{@link #next} throws {@link EvaluationException}, {@link MemoryLimitExceeded}, {@link
- * io.arrowraft.table.CorruptRowException}, and any exception from the source or the {@link
+ * io.arrowraft.table.error.CorruptRowException}, and any exception from the source or the {@link
  * MemoryAccount}. After an exception, only {@link #close} may be called.
  */
 public final class CoprocessorExecutor implements AutoCloseable {

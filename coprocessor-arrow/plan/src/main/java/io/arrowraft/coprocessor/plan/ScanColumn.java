@@ -6,8 +6,9 @@ import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.NestedValues;
-import io.arrowraft.table.PackedTime;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
+import io.arrowraft.table.encoding.PackedTime;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -87,7 +88,7 @@ public record ScanColumn(
       TableSchema schema, Column column, ColumnPath path, DataType declared) {
     return new ScanColumn(
         column.id(),
-        declared.valueType(),
+        declared instanceof TextType && path.isWhole() ? DataType.STRING : declared.valueType(),
         schema.sourceOf(column),
         column.originDefault().map(value -> defaultOf(column, value)),
         declared instanceof DataType.Unsigned,
@@ -119,7 +120,10 @@ public record ScanColumn(
     return !column.type().isScalar()
         ? Expression.Literal.of(
             DataType.BINARY, Bytes.wrap(NestedValues.encode(column.declared(), value)))
-        : literalOf(column.name(), column.type(), value);
+        : literalOf(
+            column.name(),
+            column.type() instanceof TextType ? DataType.STRING : column.type(),
+            value);
   }
 
   /** Returns whether the column is an ARRAY, MAP, STRUCT or VARIANT value, or a part of one. */

@@ -1,8 +1,8 @@
 package io.arrowraft.coprocessor.read;
 
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.table.KeyBuilder;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.encoding.KeyBuilder;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.arrowraft.coprocessor.read;
 
-import io.arrowraft.client.internal.coprocessor.QueryTag;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.coprocessor.QueryTag;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,9 +1,9 @@
 package io.arrowraft.coprocessor.read;
 
-import io.arrowraft.client.internal.coprocessor.RegionRanges;
-import io.arrowraft.client.internal.txn.PassableLocks;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.coprocessor.RegionRanges;
+import io.arrowraft.kv.txn.PassableLocks;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.apache.arrow.memory.ArrowBuf;

@@ -1,18 +1,18 @@
 package io.arrowraft.coprocessor.read;
 
-import io.arrowraft.client.internal.coprocessor.CoprocessorCalls;
-import io.arrowraft.client.internal.coprocessor.CoprocessorCalls.Resumption;
-import io.arrowraft.client.internal.coprocessor.CoprocessorRequest;
-import io.arrowraft.client.internal.coprocessor.CoprocessorSession;
-import io.arrowraft.client.internal.coprocessor.Interruption;
-import io.arrowraft.client.internal.coprocessor.RegionRanges;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.client.internal.txn.PassableLocks;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ReadFailedException.Code;
 import io.arrowraft.coprocessor.read.grpc.BatchFrame;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.coprocessor.CoprocessorCalls;
+import io.arrowraft.kv.coprocessor.CoprocessorCalls.Resumption;
+import io.arrowraft.kv.coprocessor.CoprocessorRequest;
+import io.arrowraft.kv.coprocessor.CoprocessorSession;
+import io.arrowraft.kv.coprocessor.Interruption;
+import io.arrowraft.kv.coprocessor.RegionRanges;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.txn.PassableLocks;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.metapb.Peer;

@@ -1,8 +1,8 @@
 package io.arrowraft.coprocessor.read;
 
-import io.arrowraft.client.internal.coprocessor.CoprocessorCalls;
 import io.arrowraft.coprocessor.read.grpc.BatchFrame;
 import io.arrowraft.coprocessor.read.grpc.BatchFrameCodec;
+import io.arrowraft.kv.coprocessor.CoprocessorCalls;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcMethod;

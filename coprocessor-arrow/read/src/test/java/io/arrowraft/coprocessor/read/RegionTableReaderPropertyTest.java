@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ScriptedStores.ScriptedFailure;
 import io.arrowraft.keys.Timestamp;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

@@ -14,7 +14,7 @@ import io.arrowraft.coprocessor.read.ScriptedStores.ScriptedFailure;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

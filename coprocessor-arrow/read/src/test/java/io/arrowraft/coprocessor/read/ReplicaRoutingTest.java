@@ -4,13 +4,13 @@ import static io.arrowraft.coprocessor.read.ScriptedStores.COLUMNAR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting.Replica;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ScriptedStores.ScriptedFailure;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.coprocessor.ReplicaRouting.Replica;
 import io.arrowraft.proto.metapb.PeerRole;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;

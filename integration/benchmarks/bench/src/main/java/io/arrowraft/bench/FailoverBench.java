@@ -1,11 +1,11 @@
 package io.arrowraft.bench;
 
 import io.arrowraft.bench.targets.ArrowraftTarget;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.pd.client.StoreInfo;
 import java.nio.file.Files;

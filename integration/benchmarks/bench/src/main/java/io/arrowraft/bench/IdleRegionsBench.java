@@ -1,13 +1,13 @@
 package io.arrowraft.bench;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.RoutingException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;

@@ -1,9 +1,9 @@
 package io.arrowraft.bench;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.arrowraft.bench;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.batch.BatchedRpcClient;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.batch.BatchedRpcClient;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.kvrpcpb.RawPutRequest;
 import io.arrowraft.proto.kvrpcpb.RawPutResponse;

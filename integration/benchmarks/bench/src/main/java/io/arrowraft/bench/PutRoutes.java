@@ -1,10 +1,10 @@
 package io.arrowraft.bench;
 
-import io.arrowraft.client.internal.region.Region;
-import io.arrowraft.client.internal.region.RegionCalls;
-import io.arrowraft.client.internal.retry.Backoff;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.Region;
+import io.arrowraft.kv.region.RegionCalls;
+import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.PdRegion;

@@ -1,13 +1,13 @@
 package io.arrowraft.bench;
 
 import io.arrowraft.bench.targets.ArrowraftTarget;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.CommitModes;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.PessimisticTransaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.arrowraft.bench;
 
 import io.arrowraft.bench.targets.ArrowraftTarget;
 import io.arrowraft.bench.ycsb.ArrowraftBinding;
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.arrowraft.cli.backup;
 
 import io.arrowraft.backup.Backup;
-import io.arrowraft.backup.BackupOptions;
-import io.arrowraft.backup.BackupSummary;
-import io.arrowraft.backup.RowFormat;
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.job.BackupOptions;
+import io.arrowraft.backup.job.RowFormat;
 import io.arrowraft.backup.storage.BackupStorage;
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.arrowraft.cli.backup;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.placement.PlacementEndpoints;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.runtime.Priority;

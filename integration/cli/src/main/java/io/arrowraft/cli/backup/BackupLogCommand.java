@@ -1,14 +1,14 @@
 package io.arrowraft.cli.backup;
 
-import io.arrowraft.backup.BackupException;
 import io.arrowraft.backup.LogBackup;
-import io.arrowraft.backup.LogTakenOverException;
-import io.arrowraft.backup.LogWindow;
+import io.arrowraft.backup.job.BackupException;
+import io.arrowraft.backup.log.LogTakenOverException;
+import io.arrowraft.backup.log.LogWindow;
 import io.arrowraft.backup.storage.BackupStorage;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.BackupStatus;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.OutcomeUnknownException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.BackupStatus;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.client.PdException;

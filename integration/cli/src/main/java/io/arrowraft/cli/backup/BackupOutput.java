@@ -1,8 +1,8 @@
 package io.arrowraft.cli.backup;
 
-import io.arrowraft.backup.BackupListener;
-import io.arrowraft.backup.BackupSummary;
-import io.arrowraft.backup.LogWindow;
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.log.LogWindow;
 import io.arrowraft.cli.progress.ProgressBars;
 import io.arrowraft.keys.Timestamps;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.arrowraft.cli.backup;
 
-import io.arrowraft.backup.BackupTransfer;
+import io.arrowraft.backup.job.BackupTransfer;
 import io.arrowraft.backup.storage.StorageAddress;
 import io.arrowraft.config.Quantities;
 import picocli.CommandLine.ITypeConverter;

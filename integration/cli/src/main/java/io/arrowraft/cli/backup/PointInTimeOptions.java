@@ -1,6 +1,6 @@
 package io.arrowraft.cli.backup;
 
-import io.arrowraft.backup.PointInTime;
+import io.arrowraft.backup.log.PointInTime;
 import io.arrowraft.backup.storage.BackupStorage;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;

@@ -1,13 +1,13 @@
 package io.arrowraft.cli.backup;
 
 import io.arrowraft.backup.Backup;
-import io.arrowraft.backup.BackupSummary;
-import io.arrowraft.backup.LogWindow;
-import io.arrowraft.backup.PointInTime;
-import io.arrowraft.backup.Restore;
-import io.arrowraft.backup.RestoreOptions;
+import io.arrowraft.backup.directory.BackupSummary;
+import io.arrowraft.backup.job.RestoreOptions;
+import io.arrowraft.backup.log.LogWindow;
+import io.arrowraft.backup.log.PointInTime;
+import io.arrowraft.backup.restore.Restore;
 import io.arrowraft.backup.storage.BackupStorage;
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.table.TableName;
 import java.io.IOException;
 import java.util.ArrayList;

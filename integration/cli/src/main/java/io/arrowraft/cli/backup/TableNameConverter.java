@@ -1,7 +1,7 @@
 package io.arrowraft.cli.backup;
 
-import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.error.SchemaException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

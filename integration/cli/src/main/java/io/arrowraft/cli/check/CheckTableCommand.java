@@ -1,12 +1,13 @@
 package io.arrowraft.cli.check;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.placement.PlacementEndpoints;
 import io.arrowraft.cli.progress.ProgressBars;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.ServiceSafePoint;
-import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.kv.txn.ServiceSafePoint;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.table.IndexSchema;
+import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.io.PrintWriter;
@@ -23,12 +24,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Verifies a table's indexes against its rows, and optionally repairs them. */
+/**
+ * Verifies a table's indexes and foreign keys against its rows, and optionally repairs the indexes.
+ */
 @Command(
     name = "table",
     mixinStandardHelpOptions = true,
     description =
-        "Verify a table's indexes against its rows at one snapshot. Exits with 0 if they are"
+        "Verify a table's indexes and foreign keys at one snapshot. Exits with 0 if they are"
             + " consistent or were repaired, with 3 if problems remain, and with 1 if the check"
             + " failed.")
 final class CheckTableCommand implements Callable<Integer> {
@@ -58,6 +61,7 @@ final class CheckTableCommand implements Callable<Integer> {
 
   private final Map<IndexFinding.Kind, Long> found = new EnumMap<>(IndexFinding.Kind.class);
   private long remaining;
+  private long orphans;
 
   @Override
   public Integer call() {
@@ -74,8 +78,11 @@ final class CheckTableCommand implements Callable<Integer> {
       }
     }
     out.println(verdict());
+    if (orphans > 0) {
+      out.printf("Found %d orphans. Insert their parents, or update or delete them.%n", orphans);
+    }
     out.flush();
-    return remaining == 0 ? 0 : INCONSISTENT;
+    return remaining + orphans == 0 ? 0 : INCONSISTENT;
   }
 
   private void check(
@@ -94,6 +101,19 @@ final class CheckTableCommand implements Callable<Integer> {
         bar.reset().maxHint(rows).setExtraMessage("index " + index.name());
         long entries = check.checkEntries(index, listener(client, schema, bar, out));
         out.printf("Index %s: %d entries%n", index.name(), entries);
+      }
+      ForeignKeyCheck references = new ForeignKeyCheck(client, snapshot, schema);
+      for (TableConstraint.ForeignKey key : references.keys()) {
+        bar.reset().setExtraMessage("foreign key " + key.name());
+        long count =
+            references.check(
+                key,
+                orphan -> {
+                  if (remaining + orphans++ < limit) {
+                    out.println(orphan);
+                  }
+                });
+        out.printf("Foreign key %s: %d references%n", key.name(), count);
       }
     }
   }

@@ -1,15 +1,15 @@
 package io.arrowraft.cli.check;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.check.IndexFinding.Kind;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.table.IndexEntry;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.IndexEntry;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

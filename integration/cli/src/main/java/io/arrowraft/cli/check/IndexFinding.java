@@ -2,8 +2,8 @@ package io.arrowraft.cli.check;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.TableKeyFormatter;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeyFormatter;
 import java.util.Locale;
 
 /**

@@ -1,13 +1,13 @@
 package io.arrowraft.cli.check;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.cli.check.IndexFinding.Kind;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.table.IndexEntry;
+import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.IndexEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.arrowraft.cli.check;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.table.CorruptRowException;
-import io.arrowraft.table.IndexEntries;
-import io.arrowraft.table.IndexEntry;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.RowReader;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.error.CorruptRowException;
+import io.arrowraft.table.row.IndexEntries;
+import io.arrowraft.table.row.IndexEntry;
+import io.arrowraft.table.row.RowReader;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

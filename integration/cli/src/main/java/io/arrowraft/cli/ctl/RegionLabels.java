@@ -2,8 +2,8 @@ package io.arrowraft.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.dashboard.label.KeyLabel;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.keys.Bytes;

@@ -1,15 +1,15 @@
 package io.arrowraft.cli.quickstart;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.progress.ProgressBars;
 import io.arrowraft.client.Database;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.RangeStatistics;
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
 import io.arrowraft.sql.SqlEngine;
@@ -18,7 +18,7 @@ import io.arrowraft.sql.account.SqlAccounts;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import io.arrowraft.tpch.TpchParquet;
 import io.arrowraft.tpch.TpchTables;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -1,16 +1,16 @@
 package io.arrowraft.cli.recover;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.arrowraft.cli.recover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.recovery.CounterRepair;
 import io.arrowraft.cli.placement.PlacementEndpoints;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.CounterRepair;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -101,7 +101,7 @@ final class RecoverStoresCommand implements Callable<Integer> {
 
   private void repairCounters(PrintWriter out) {
     try (AsyncClient client = AsyncClient.connect(pd.clientOptions())) {
-      if (new CounterRepair(client.transactions(), client::await)
+      if (new CounterRepair(client.transactions(), client.tables().records(), client::await)
           .run(table -> out.printf("Finding the highest id in %s.%n", table.tableName()).flush())) {
         out.println("Advanced the catalog's id counters, so that no id is issued twice.");
       }

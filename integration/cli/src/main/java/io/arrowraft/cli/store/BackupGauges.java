@@ -1,8 +1,8 @@
 package io.arrowraft.cli.store;
 
 import io.arrowraft.backup.LogBackup;
-import io.arrowraft.client.internal.LazyClient;
-import io.arrowraft.client.internal.table.BackupStatus;
+import io.arrowraft.catalog.BackupStatus;
+import io.arrowraft.catalog.LazyClient;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.main.StoreExtension;

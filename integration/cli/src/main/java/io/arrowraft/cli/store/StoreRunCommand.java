@@ -1,6 +1,6 @@
 package io.arrowraft.cli.store;
 
-import io.arrowraft.backup.BackupTaskService;
+import io.arrowraft.backup.task.BackupTaskService;
 import io.arrowraft.cli.config.ConfigOptions;
 import io.arrowraft.cli.config.SettingFlag;
 import io.arrowraft.cli.process.FatalExit;
@@ -10,7 +10,7 @@ import io.arrowraft.cli.process.ServingProcess;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.JvmSizes;
 import io.arrowraft.config.MachineResources;
-import io.arrowraft.embedded.HostedServices;
+import io.arrowraft.hosted.HostedServices;
 import io.arrowraft.server.main.OnlineConfigFile;
 import io.arrowraft.server.main.StoreProcess;
 import io.arrowraft.server.settings.MemorySettings;

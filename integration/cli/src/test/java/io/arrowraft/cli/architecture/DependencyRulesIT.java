@@ -54,16 +54,7 @@ class DependencyRulesIT {
 
   @Test
   void tableDependsOnlyOnKeys() {
-    check(
-        "table",
-        List.of("keys"),
-        GRPC,
-        ROCKS,
-        ARROW,
-        SPARK,
-        PROTOBUF,
-        "org.slf4j..",
-        "io.micrometer..");
+    check("table", List.of("keys"), GRPC, ROCKS, ARROW, SPARK, "org.slf4j..", "io.micrometer..");
   }
 
   @Test
@@ -134,20 +125,79 @@ class DependencyRulesIT {
   }
 
   @Test
-  void clientDoesNotDependOnCoprocessorOrArrow() {
+  void clientLayersDependOnlyOnTheLayersBelowThem() {
+    List<String> below = new ArrayList<>(List.of("proto", "rpc", "runtime", "keys", "table"));
+    check("client-types", below, ROCKS, ARROW, SPARK);
+    below.addAll(List.of("client-types", "pd-client"));
+    for (String layer : List.of("kv-client", "catalog", "client")) {
+      check(layer, below, ROCKS, ARROW, SPARK);
+      below.add(layer);
+    }
+  }
+
+  @Test
+  void keyValueClientDoesNotKnowTables() {
+    noClasses()
+        .that(inModule("kv-client"))
+        .should()
+        .dependOnClassesThat(inModule("table"))
+        .check(classes);
+  }
+
+  @Test
+  void hostedServicesJoinTheStoreAndTheCatalog() {
     check(
-        "client",
-        List.of("pd-client", "table", "proto", "rpc", "runtime", "keys"),
-        ROCKS,
-        ARROW,
+        "hosted",
+        List.of(
+            "server",
+            "config",
+            "catalog",
+            "kv-client",
+            "client-types",
+            "pd-client",
+            "rpc",
+            "runtime",
+            "keys",
+            "table"),
         SPARK);
+  }
+
+  @Test
+  void noOtherModuleUsesTheClientsInternalPackages() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.arrowraft.client..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.arrowraft.client.internal..")
+        .check(classes);
+  }
+
+  @Test
+  void sqlServerUsesNoneOfTheConnectorsRulesAndWorkarounds() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.arrowraft.sql..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.arrowraft.spark.extensions..")
+        .check(classes);
   }
 
   @Test
   void backupDependsOnlyOnClientSideModules() {
     check(
         "backup",
-        List.of("client", "pd-client", "table", "proto", "rpc", "keys", "runtime"),
+        List.of(
+            "catalog",
+            "kv-client",
+            "client-types",
+            "pd-client",
+            "table",
+            "proto",
+            "rpc",
+            "keys",
+            "runtime"),
         ROCKS,
         ARROW,
         SPARK);
@@ -157,7 +207,18 @@ class DependencyRulesIT {
   void dashboardUsesTheClientAndThePlacementDriverOnly() {
     check(
         "dashboard",
-        List.of("client", "config", "keys", "pd", "pd-client", "proto", "rpc", "runtime", "table"),
+        List.of(
+            "catalog",
+            "kv-client",
+            "client-types",
+            "config",
+            "keys",
+            "pd",
+            "pd-client",
+            "proto",
+            "rpc",
+            "runtime",
+            "table"),
         ROCKS,
         ARROW,
         SPARK);
@@ -176,7 +237,7 @@ class DependencyRulesIT {
 
   @Test
   void tpchDependsOnlyOnClientAndTable() {
-    check("tpch", List.of("client", "table"), GRPC, ROCKS, ARROW);
+    check("tpch", List.of("client", "client-types", "table"), GRPC, ROCKS, ARROW);
   }
 
   @Test
@@ -204,7 +265,15 @@ class DependencyRulesIT {
     check(
         "coprocessor-read",
         List.of(
-            "client", "pd-client", "coprocessor-plan", "table", "runtime", "rpc", "proto", "keys"),
+            "kv-client",
+            "client-types",
+            "pd-client",
+            "coprocessor-plan",
+            "table",
+            "runtime",
+            "rpc",
+            "proto",
+            "keys"),
         ROCKS,
         SPARK);
   }
@@ -244,7 +313,9 @@ class DependencyRulesIT {
     check(
         "spark-connector",
         List.of(
-            "client",
+            "catalog",
+            "kv-client",
+            "client-types",
             "pd-client",
             "table",
             "coprocessor-plan",
@@ -263,7 +334,9 @@ class DependencyRulesIT {
             "sql-engine",
             "spark-connector",
             "config",
-            "client",
+            "catalog",
+            "kv-client",
+            "client-types",
             "pd-client",
             "table",
             "coprocessor-plan",
@@ -317,7 +390,11 @@ class DependencyRulesIT {
             "raft",
             "raft-core",
             "rpc",
+            "hosted",
             "client",
+            "catalog",
+            "kv-client",
+            "client-types",
             "pd-client",
             "runtime",
             "keys",
@@ -400,6 +477,9 @@ class DependencyRulesIT {
 
   /** Returns the module whose root package is the longest prefix of the given package. */
   private static String moduleOf(String packageName) {
+    if (packageName.matches("io\\.arrowraft\\.client\\.(data|error|layout|options)")) {
+      return "client-types";
+    }
     String found = null;
     for (Map.Entry<String, String> module : MODULES.entrySet()) {
       if (isIn(packageName, module.getValue())
@@ -426,6 +506,9 @@ class DependencyRulesIT {
     modules.put("raft", "io.arrowraft.raft");
     modules.put("storage", "io.arrowraft.storage");
     modules.put("pd-client", "io.arrowraft.pd.client");
+    modules.put("kv-client", "io.arrowraft.kv");
+    modules.put("catalog", "io.arrowraft.catalog");
+    modules.put("hosted", "io.arrowraft.hosted");
     modules.put("client", "io.arrowraft.client");
     modules.put("backup", "io.arrowraft.backup");
     modules.put("server", "io.arrowraft.server");

@@ -51,6 +51,8 @@ class SupportedApiIT {
           "io.arrowraft.table.Column",
           "io.arrowraft.table.ColumnGenerator",
           "io.arrowraft.table.DataType",
+          "io.arrowraft.table.MySqlType",
+          "io.arrowraft.table.OnUpdate",
           "io.arrowraft.table.RowExpression",
           "io.arrowraft.table.SchemaEdit",
           "io.arrowraft.table.Struct",
@@ -61,7 +63,7 @@ class SupportedApiIT {
           "io.micrometer.core.instrument.MeterRegistry");
 
   private static final Pattern INTERNAL_IMPORT =
-      Pattern.compile("io\\.arrowraft\\.[\\w.]*internal");
+      Pattern.compile("io\\.arrowraft\\.([\\w.]*internal|kv\\.|catalog\\.)");
 
   @Test
   void signaturesUseOnlySupportedTypes() {
@@ -83,7 +85,7 @@ class SupportedApiIT {
   void clientHasOnlySupportedAndInternalPackages() {
     assertThat(ProductionClasses.CLASSES.stream().map(JavaClass::getPackageName).distinct())
         .filteredOn(name -> (name + ".").startsWith("io.arrowraft.client."))
-        .filteredOn(name -> !name.startsWith("io.arrowraft.client.internal"))
+        .filteredOn(name -> !name.matches("io\\.arrowraft\\.client\\.(internal.*|layout)"))
         .containsExactlyInAnyOrderElementsOf(PACKAGES);
   }
 
@@ -107,7 +109,9 @@ class SupportedApiIT {
   void everyPublicDeclarationHasJavadoc() throws IOException {
     List<Path> sources = new ArrayList<>();
     for (String name : PACKAGES) {
-      Path directory = ROOT.resolve("kv-cluster/client/src/main/java/" + name.replace('.', '/'));
+      String module = name.equals("io.arrowraft.client") ? "client" : "client-types";
+      Path directory =
+          ROOT.resolve("kv-cluster/" + module + "/src/main/java/" + name.replace('.', '/'));
       try (Stream<Path> files = Files.list(directory)) {
         files.filter(Files::isRegularFile).forEach(sources::add);
       }

@@ -3,6 +3,7 @@ package io.arrowraft.cli.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.Commands;
 import io.arrowraft.cli.OneStoreCluster;
 import io.arrowraft.client.Arrowraft;
@@ -10,18 +11,19 @@ import io.arrowraft.client.Database;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.TransactionAbortedException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.IndexEntry;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.RowOperator;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TableConstraint.ReferentialAction;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.IndexEntry;
+import io.arrowraft.table.row.TableKeys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -142,6 +144,31 @@ class CheckTableIT {
                 .mapToObj(id -> Row.of(COLUMNS, id, id % 100 == 50 ? null : "e" + id, "c" + id % 7))
                 .toList());
     return database.catalog().schema(name);
+  }
+
+  @Test
+  void findsRowsWithoutAParent() {
+    TableSchema parents = create("shop.parents", 3);
+    database
+        .catalog()
+        .createTable(
+            TableDefinition.named("shop.children")
+                .required("id", DataType.BIGINT)
+                .primaryKey("id")
+                .constraint(
+                    TableConstraint.foreignKey(
+                            "fk", List.of("id"), parents.tableName(), List.of("id"))
+                        .enforced(ReferentialAction.RESTRICT, ReferentialAction.RESTRICT))
+                .build());
+    database
+        .table("shop.children")
+        .insertAll(List.of(Row.of(List.of("id"), 1L), Row.of(List.of("id"), 2L)));
+    assertThat(check(0, "shop.children")).contains("Foreign key fk: 2 references");
+
+    delete(rowKey(parents, 2));
+
+    assertThat(check(3, "shop.children", "--rebuild"))
+        .contains("orphan: the row with primary key (2) refers to (id) = (2)", "Found 1 orphans");
   }
 
   private String check(int exitCode, String... arguments) {

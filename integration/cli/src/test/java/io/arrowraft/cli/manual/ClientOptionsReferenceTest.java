@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Generates the reference of the Java client's options from their records and Javadoc. */
 class ClientOptionsReferenceTest {
   private static final String PAGE = "reference/client-options.md";
-  private static final String MODULE = "kv-cluster/client";
+  private static final String MODULE = "kv-cluster/client-types";
   private static final ClientOptions DEFAULTS = ClientOptions.of("127.0.0.1:2379");
   private static final List<String> HEADER = List.of("Option", "Type", "Default", "Description");
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Generates the reference of the connector's error conditions and the client's error codes. */
 class ErrorsReferenceTest {
   private static final String PAGE = "reference/errors.md";
-  private static final String CLIENT = "kv-cluster/client";
+  private static final String CLIENT = "kv-cluster/client-types";
   private static final List<Class<?>> EXCEPTIONS =
       List.of(ArrowraftException.class.getPermittedSubclasses());
   private static final Map<Class<?>, String> RETRYABLE =
@@ -120,11 +120,14 @@ class ErrorsReferenceTest {
   private static List<String> constructorCalls() throws IOException {
     Pattern call = Pattern.compile("new (\\w+)\\(\\s*ErrorCode\\.(\\w+)");
     List<String> calls = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(Manual.ROOT.resolve(CLIENT).resolve("src/main/java"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        call.matcher(Files.readString(file))
-            .results()
-            .forEach(match -> calls.add(match.group(1) + " " + match.group(2)));
+    for (String module : List.of("client-types", "kv-client", "catalog", "client")) {
+      try (Stream<Path> files =
+          Files.walk(Manual.ROOT.resolve("kv-cluster/" + module + "/src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          call.matcher(Files.readString(file))
+              .results()
+              .forEach(match -> calls.add(match.group(1) + " " + match.group(2)));
+        }
       }
     }
     return calls;

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.OneStoreCluster;
 import io.arrowraft.cli.process.ProcessMeters;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.GrpcClients;
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.SqlSession;
@@ -85,7 +84,7 @@ class MetricsPageTest {
     Bytes key = Bytes.ofUtf8("key");
     try (OneStoreCluster cluster = new OneStoreCluster(directory);
         AsyncClient client =
-            GrpcClients.connect(ClientOptions.of(cluster.pdAddress()), telemetry.meters());
+            AsyncClient.connect(ClientOptions.of(cluster.pdAddress()), telemetry.meters());
         AsyncClient other = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
       // The split makes the first client's cached region stale, which causes a region error.
       client.await(client.raw().put(key, key));

@@ -6,7 +6,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.activity.ListSlowRequestsResponse;
 import io.arrowraft.proto.activity.SlowRequest;
-import io.arrowraft.table.KeyOwner;
+import io.arrowraft.table.row.KeyOwner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -9,7 +9,7 @@ import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.table.KeyOwner;
+import io.arrowraft.table.row.KeyOwner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

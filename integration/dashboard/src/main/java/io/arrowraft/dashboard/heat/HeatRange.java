@@ -3,7 +3,7 @@ package io.arrowraft.dashboard.heat;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.activity.RangeTraffic;
-import io.arrowraft.table.KeyOwner;
+import io.arrowraft.table.row.KeyOwner;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,8 +1,8 @@
 package io.arrowraft.dashboard.jobs;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.table.BackupStatus;
-import io.arrowraft.client.internal.table.change.JobProgress;
+import io.arrowraft.catalog.BackupStatus;
+import io.arrowraft.catalog.change.JobProgress;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.Formats;
 import io.arrowraft.dashboard.page.PageRequest;
@@ -22,7 +22,7 @@ import io.arrowraft.pd.region.RegionKeyOrder;
 import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.state.ServiceSafePointRecord;
 import io.arrowraft.proto.pd.JobReport;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

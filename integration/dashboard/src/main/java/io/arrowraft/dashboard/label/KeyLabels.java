@@ -1,17 +1,17 @@
 package io.arrowraft.dashboard.label;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.KeyOwner;
-import io.arrowraft.table.TableKeyFormatter;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.KeyOwner;
+import io.arrowraft.table.row.TableKeyFormatter;
+import io.arrowraft.table.row.TableKeys;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

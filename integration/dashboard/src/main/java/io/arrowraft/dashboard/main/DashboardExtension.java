@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.main;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.dashboard.Dashboard;
 import io.arrowraft.dashboard.page.PageServer;

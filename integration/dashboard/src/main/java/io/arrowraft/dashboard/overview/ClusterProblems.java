@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.overview;
 
-import io.arrowraft.client.internal.table.BackupStatus;
+import io.arrowraft.catalog.BackupStatus;
 import io.arrowraft.dashboard.load.LoadInterval;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.overview.OverviewView.Problem;

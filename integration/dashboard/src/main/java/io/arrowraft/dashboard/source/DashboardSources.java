@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.source;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.main.PdExtension;

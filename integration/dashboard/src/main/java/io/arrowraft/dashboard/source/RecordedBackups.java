@@ -1,7 +1,7 @@
 package io.arrowraft.dashboard.source;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.BackupStatus;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.BackupStatus;
 import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.List;

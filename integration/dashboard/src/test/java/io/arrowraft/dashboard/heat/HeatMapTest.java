@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.table.schema.MetaCounter;
+import io.arrowraft.catalog.record.MetaCounter;
 import io.arrowraft.dashboard.label.KeyLabel;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.PageRequest;
@@ -13,7 +13,7 @@ import io.arrowraft.proto.activity.RangeTraffic;
 import io.arrowraft.proto.activity.TrafficInterval;
 import io.arrowraft.runtime.security.Caller;
 import io.arrowraft.runtime.security.Role;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

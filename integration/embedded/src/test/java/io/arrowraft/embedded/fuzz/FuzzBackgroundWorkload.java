@@ -1,6 +1,6 @@
 package io.arrowraft.embedded.fuzz;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.arrowraft.embedded.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.embedded.fuzz.RequestMutation.Cost;
 import io.arrowraft.runtime.rpc.RpcClient;
 import java.net.http.HttpResponse;
@@ -28,11 +28,11 @@ final class Fuzzer {
   /**
    * Parameters that determine how many mutations a fuzzing run applies.
    *
-   * @param sample sampling interval for expensive mutations; 1 applies all, including the extreme
-   *     ones
+   * @param sample sampling interval for expensive mutations; 1 applies all
+   * @param extremeSample sampling interval for extreme mutations; 0 applies none
    * @param pairs number of random combinations of two mutations for each RPC seed
    */
-  record Scope(long seed, int sample, int pairs) {}
+  record Scope(long seed, int sample, int extremeSample, int pairs) {}
 
   private final List<Seed> seeds = Seed.all();
   private final FuzzedCluster cluster;
@@ -79,8 +79,13 @@ final class Fuzzer {
     SplittableRandom random = new SplittableRandom(scope.seed() * 31 + seeds.indexOf(seed));
     List<RequestMutation<T>> all = protocol.mutations(prepare(protocol, seed, variables()));
     for (RequestMutation<T> mutation : all) {
-      boolean sampled = mutation.cost() == Cost.HIGH && random.nextInt(scope.sample()) == 0;
-      if (mutation.cost() == Cost.LOW || sampled || scope.sample() == 1) {
+      int interval =
+          switch (mutation.cost()) {
+            case LOW -> 1;
+            case HIGH -> scope.sample();
+            case EXTREME -> scope.extremeSample();
+          };
+      if (interval == 1 || (interval > 1 && random.nextInt(interval) == 0)) {
         apply(protocol, seed, mutation.toString(), mutation.function());
       }
     }

@@ -3,11 +3,11 @@ package io.arrowraft.embedded.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.Mutation;

@@ -3,10 +3,10 @@ package io.arrowraft.embedded.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import java.nio.file.Path;
@@ -35,13 +35,14 @@ class RequestFuzzIT {
   void clusterSurvivesMutatedRequestsAndRestart() {
     run(
         new Fuzzer.Scope(
-            SEED, Integer.getInteger("fuzz.sample", 40), Integer.getInteger("fuzz.pairs", 5)));
+            SEED, Integer.getInteger("fuzz.sample", 40), 0, Integer.getInteger("fuzz.pairs", 5)));
   }
 
+  /** All extreme mutations together take several hours, so each seed applies a sample of them. */
   @Test
   @Tag("nightly")
   void clusterSurvivesEveryMutation() {
-    run(new Fuzzer.Scope(SEED, 1, 200));
+    run(new Fuzzer.Scope(SEED, 1, Integer.getInteger("fuzz.extreme", 20), 200));
   }
 
   private void run(Fuzzer.Scope scope) {

@@ -20,8 +20,8 @@ record RequestMutation<T>(String field, String change, Cost cost, UnaryOperator<
      */
     HIGH,
     /**
-     * A mutation that creates thousands of regions or takes seconds. Only a full fuzzing run
-     * applies these.
+     * A mutation that creates thousands of regions or takes seconds. Only the nightly run applies a
+     * sample of these.
      */
     EXTREME
   }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.spark.cluster.connection.SharedClients;

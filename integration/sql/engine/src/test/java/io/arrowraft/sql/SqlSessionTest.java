@@ -17,7 +17,7 @@ import static io.arrowraft.sql.error.SqlError.UNSUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.account.SqlAccounts;
 import io.arrowraft.sql.config.SqlSettings;

@@ -2,13 +2,11 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.catalog.stage.StageWriter;
+import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.StageWriter;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.TableStage;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.ScanColumn;
@@ -22,13 +20,15 @@ import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -93,7 +93,7 @@ class ChunkPlacementIT {
             .required("amount", DataType.BIGINT)
             .primaryKey("id")
             .build();
-    TableStage stage = client.await(client.tables().stage(definition));
+    TableStage stage = client.await(client.tables().stages().stage(definition));
     schema = stage.schema();
     ConditionPoller.awaitCondition(
         "three voters",
@@ -103,7 +103,7 @@ class ChunkPlacementIT {
                 .filter(
                     peers -> peers.stream().filter(p -> p.getRole() == PeerRole.Voter).count() < 3)
                 .map(String::valueOf));
-    StageWriter writer = client.tables().stageWriter(stage.state(), 32 << 20);
+    StageWriter writer = client.tables().stages().stageWriter(stage.state(), 32 << 20);
     for (long id = 0; id < ROWS; id++) {
       client.await(writer.add(id, 2L));
     }

@@ -3,9 +3,9 @@ package io.arrowraft.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.coprocessor.QueryTag;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.coprocessor.read.ReadFailedException;
+import io.arrowraft.kv.coprocessor.QueryTag;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

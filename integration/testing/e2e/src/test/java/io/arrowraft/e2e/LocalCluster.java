@@ -46,7 +46,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Starts a cluster that has an SQL server, and waits until both are ready. */
-  static LocalCluster startWithSql(Path data, int stores, String... moreOptions)
+  public static LocalCluster startWithSql(Path data, int stores, String... moreOptions)
       throws IOException {
     List<String> options = new ArrayList<>(List.of(moreOptions));
     options.add("--sql-port=" + freePorts(3)[0]);
@@ -61,7 +61,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Waits for the printed {@code mysql} command, and returns its port. */
-  int sqlPort() {
+  public int sqlPort() {
     await(START_TIMEOUT, () -> SQL_PORT.matcher(output()).find());
     return Integer.parseInt(
         SQL_PORT.matcher(output()).results().findFirst().orElseThrow().group(1));

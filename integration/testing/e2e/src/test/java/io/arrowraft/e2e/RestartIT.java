@@ -2,17 +2,17 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.StoredRow;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.StoredRow;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.DataType;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -106,10 +106,12 @@ class RestartIT {
     TableHandle goods = client.await(client.tables().open("shop.goods"));
     long loaded =
         client.await(
-            goods.load(
-                LongStream.range(0, ROWS).mapToObj(id -> row(goods, id)).iterator(),
-                LoadOptions.defaults(),
-                rows -> {}),
+            goods
+                .bulk()
+                .load(
+                    LongStream.range(0, ROWS).mapToObj(id -> row(goods, id)).iterator(),
+                    LoadOptions.defaults(),
+                    rows -> {}),
             LOAD_TIMEOUT);
     assertThat(loaded).isEqualTo(ROWS);
     return client.await(client.timestamp());

@@ -2,12 +2,12 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.e2e.ClientProgram.Outcome;
 import io.arrowraft.table.DataType;
 import java.io.IOException;
@@ -66,6 +66,7 @@ class SparkPipelinesLongIT {
     client.await(
         client
             .tables()
+            .alter()
             .addColumn("web.clicks", new ColumnDefinition("user", DataType.STRING, true))
             .thenCompose(SchemaJob::done));
     put(3L, "/shop", "ada");

@@ -15,6 +15,7 @@ import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
 import io.arrowraft.proto.pdpb.StoreStats;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -85,12 +86,25 @@ public interface PdClient extends AutoCloseable {
   CompletableFuture<Boolean> acquireSchemaLease(long tableId, long holder, Timestamp start);
 
   /**
-   * Prevents further leases on the schemas of a table that were read before a timestamp.
+   * Prevents further leases on the schemas of a table that were read before a timestamp, and waits
+   * until the other clients have released them or they have expired.
    *
    * @return an upper bound on the start of any such lease that another client holds; {@code before}
    *     itself if the placement driver does not track leases
    */
   CompletableFuture<Timestamp> revokeSchemaLeases(long tableId, long holder, Timestamp before);
+
+  /**
+   * Waits, at most for the length of a lease, until leases of a holder are revoked.
+   *
+   * @return for each table id, the timestamp before which its leases were revoked
+   */
+  CompletableFuture<Map<Long, Long>> watchSchemaLeases(long holder);
+
+  /**
+   * Reports that a holder no longer uses the schemas of a table that it read before a timestamp.
+   */
+  CompletableFuture<Void> releaseSchemaLeases(long tableId, long holder, Timestamp before);
 
   /** Reports the progress of a job. A placement driver of an older release ignores the report. */
   CompletableFuture<Void> reportJob(JobReport job);

@@ -16,6 +16,7 @@ import io.arrowraft.proto.pd.RangeStatisticsResponse;
 import io.arrowraft.proto.pd.RecordRewriteRequest;
 import io.arrowraft.proto.pd.RecordRewriteResponse;
 import io.arrowraft.proto.pd.RecoveryRecordsGrpc;
+import io.arrowraft.proto.pd.ReleaseSchemaLeasesResponse;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ReportJobResponse;
 import io.arrowraft.proto.pd.RevokeSchemaLeasesResponse;
@@ -24,6 +25,8 @@ import io.arrowraft.proto.pd.SchemaLeasesGrpc;
 import io.arrowraft.proto.pd.StatisticsGrpc;
 import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
+import io.arrowraft.proto.pd.WatchSchemaLeasesRequest;
+import io.arrowraft.proto.pd.WatchSchemaLeasesResponse;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
 import io.arrowraft.proto.pdpb.AllocIDResponse;
 import io.arrowraft.proto.pdpb.AskBatchSplitRequest;
@@ -182,6 +185,17 @@ final class PdMethods {
       new PdCalls.Kind<>(
           RpcMethods.of(SchemaLeasesGrpc.getRevokeSchemaLeasesMethod()),
           RevokeSchemaLeasesResponse::getHeader);
+
+  static final PdCalls.Kind<WatchSchemaLeasesRequest, WatchSchemaLeasesResponse>
+      WATCH_SCHEMA_LEASES =
+          new PdCalls.Kind<>(
+              RpcMethods.of(SchemaLeasesGrpc.getWatchSchemaLeasesMethod()),
+              WatchSchemaLeasesResponse::getHeader);
+
+  static final PdCalls.Kind<SchemaLeaseRequest, ReleaseSchemaLeasesResponse> RELEASE_SCHEMA_LEASES =
+      new PdCalls.Kind<>(
+          RpcMethods.of(SchemaLeasesGrpc.getReleaseSchemaLeasesMethod()),
+          ReleaseSchemaLeasesResponse::getHeader);
 
   private PdMethods() {}
 

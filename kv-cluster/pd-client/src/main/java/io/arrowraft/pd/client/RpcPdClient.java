@@ -21,6 +21,7 @@ import io.arrowraft.proto.pd.ResolvedRange;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
+import io.arrowraft.proto.pd.WatchSchemaLeasesRequest;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
 import io.arrowraft.proto.pdpb.AskBatchSplitRequest;
 import io.arrowraft.proto.pdpb.BootstrapRequest;
@@ -55,6 +56,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -276,6 +278,23 @@ public final class RpcPdClient implements PdClient {
         .call(PdMethods.REVOKE_SCHEMA_LEASES, header -> lease(header, tableId, holder, before))
         .thenApply(response -> new Timestamp(response.getLatestStart()))
         .exceptionallyCompose(failure -> ifUnimplemented(failure, before));
+  }
+
+  @Override
+  public CompletableFuture<Map<Long, Long>> watchSchemaLeases(long holder) {
+    return calls
+        .call(
+            PdMethods.WATCH_SCHEMA_LEASES,
+            header ->
+                WatchSchemaLeasesRequest.newBuilder().setHeader(header).setHolder(holder).build())
+        .thenApply(response -> response.getRevokedBeforeMap());
+  }
+
+  @Override
+  public CompletableFuture<Void> releaseSchemaLeases(long tableId, long holder, Timestamp before) {
+    return calls
+        .call(PdMethods.RELEASE_SCHEMA_LEASES, header -> lease(header, tableId, holder, before))
+        .thenAccept(response -> {});
   }
 
   @Override

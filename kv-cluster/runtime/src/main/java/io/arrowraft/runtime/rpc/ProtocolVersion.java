@@ -23,9 +23,6 @@ public record ProtocolVersion(int major, int minor, int patch)
    */
   public static final ProtocolVersion SENDS_CLUSTER_ID = new ProtocolVersion(6, 5, 1);
 
-  /** The first version in which the placement driver tracks the schema leases of clients. */
-  public static final ProtocolVersion TRACKS_SCHEMA_LEASES = new ProtocolVersion(6, 5, 2);
-
   /** The first version in which stores keep the records that a lost placement driver needs. */
   public static final ProtocolVersion KEEPS_RECOVERY_RECORDS = new ProtocolVersion(6, 5, 3);
 

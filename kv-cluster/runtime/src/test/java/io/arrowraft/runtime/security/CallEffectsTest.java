@@ -52,7 +52,8 @@ class CallEffectsTest {
       case RESERVE ->
           """
           PD/Tso PD/GetMinTS PD/UpdateServiceGCSafePoint SchemaLeases/AcquireSchemaLease
-          SchemaLeases/RevokeSchemaLeases Grants/ReserveTableId
+          SchemaLeases/RevokeSchemaLeases SchemaLeases/WatchSchemaLeases
+          SchemaLeases/ReleaseSchemaLeases Grants/ReserveTableId
           """;
       case DELETE_RANGE ->
           """

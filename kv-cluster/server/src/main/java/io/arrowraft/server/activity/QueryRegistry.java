@@ -11,7 +11,7 @@ import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.server.slowlog.RequestFields;
 import io.arrowraft.server.slowlog.SlowLog;
-import io.arrowraft.table.KeyOwner;
+import io.arrowraft.table.row.KeyOwner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import io.arrowraft.proto.activity.SlowRequest;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.slowlog.RequestFields;
 import io.arrowraft.server.slowlog.SlowLog;
-import io.arrowraft.table.KeyOwner;
+import io.arrowraft.table.row.KeyOwner;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -9,7 +9,7 @@ import io.arrowraft.proto.activity.QuerySummary;
 import io.arrowraft.proto.activity.RequestOrigin;
 import io.arrowraft.proto.activity.ScanSummary;
 import io.arrowraft.server.slowlog.RequestFields;
-import io.arrowraft.table.KeyOwner;
+import io.arrowraft.table.row.KeyOwner;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -16,7 +16,7 @@ import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.mvcc.ReadView;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

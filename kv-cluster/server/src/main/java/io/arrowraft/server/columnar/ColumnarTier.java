@@ -22,7 +22,7 @@ import io.arrowraft.server.stream.StreamPosition;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.mvcc.ReadView;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Map;

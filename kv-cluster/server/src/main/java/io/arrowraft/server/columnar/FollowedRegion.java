@@ -10,7 +10,7 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.server.stream.ChangeStream;
 import io.arrowraft.server.stream.StreamPosition;
 import io.arrowraft.server.txn.RegionBounds;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import io.arrowraft.server.stream.StreamPosition;
 import io.arrowraft.server.stream.Subscriber;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.storage.engine.CorruptDataException;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;

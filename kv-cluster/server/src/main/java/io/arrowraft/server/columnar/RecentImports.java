@@ -7,7 +7,7 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.region.RegionView;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -17,7 +17,7 @@ import io.arrowraft.runtime.InvariantViolation;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.txn.ReadCancelledException;
-import io.arrowraft.table.CorruptRowException;
+import io.arrowraft.table.error.CorruptRowException;
 import io.arrowraft.table.variant.UnsupportedVariantException;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;

@@ -16,7 +16,7 @@ import io.arrowraft.runtime.security.AccessRule;
 import io.arrowraft.runtime.security.Effect;
 import io.arrowraft.runtime.security.RoleTable;
 import io.arrowraft.server.region.RequestTimes;
-import io.arrowraft.table.KeyOwner;
+import io.arrowraft.table.row.KeyOwner;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;

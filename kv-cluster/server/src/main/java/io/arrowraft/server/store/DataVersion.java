@@ -25,26 +25,34 @@ final class DataVersion {
   DataVersion(StoreIdentity identity, Executor writer) {
     this.identity = identity;
     this.writer = writer;
-    increment();
+    this.durable = increment();
   }
 
   /** Returns the durable value, and starts to increment it. A slow disk does not delay the call. */
   long report() {
     long reported = durable;
     if (writing.compareAndSet(false, true)) {
-      writer.execute(this::increment);
+      // The result is a separate task, because only tasks wait for a simulated disk.
+      writer.execute(
+          () -> {
+            long next = increment();
+            writer.execute(
+                () -> {
+                  durable = next;
+                  writing.set(false);
+                });
+          });
     }
     return reported;
   }
 
-  private void increment() {
+  private long increment() {
     try {
-      durable = identity.nextDataVersion();
+      return identity.nextDataVersion();
     } catch (EngineException failure) {
       // The store must still report a full disk. A failed disk stops it at its next write.
       LOG.warn("Failed to write the version of the data directory: {}", failure.getMessage());
-    } finally {
-      writing.set(false);
+      return durable;
     }
   }
 }

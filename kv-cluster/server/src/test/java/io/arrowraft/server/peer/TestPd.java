@@ -33,6 +33,7 @@ import io.arrowraft.server.state.KeyRanges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -310,6 +311,16 @@ public final class TestPd {
     @Override
     public CompletableFuture<Timestamp> revokeSchemaLeases(
         long table, long holder, Timestamp before) {
+      return unused();
+    }
+
+    @Override
+    public CompletableFuture<Map<Long, Long>> watchSchemaLeases(long holder) {
+      return unused();
+    }
+
+    @Override
+    public CompletableFuture<Void> releaseSchemaLeases(long table, long holder, Timestamp before) {
       return unused();
     }
 

@@ -26,7 +26,7 @@ import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.mvcc.MvccKeys;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;

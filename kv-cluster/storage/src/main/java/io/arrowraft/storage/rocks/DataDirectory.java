@@ -12,10 +12,8 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,10 +32,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory implements AutoCloseable {
   /**
-   * The format version of all data in the directory. When incrementing it, either keep the previous
-   * version readable or describe the migration in {@link #requireReadable}.
+   * The format version of all data in the directory. Version 3 introduced the catalog in Protocol
+   * Buffers. After the first release, an increment must keep the previous version readable.
    */
-  public static final int FORMAT_VERSION = 2;
+  public static final int FORMAT_VERSION = 3;
 
   /** The directory of the Raft log's engine. */
   public static final String RAFT_LOG = "raft";
@@ -47,9 +45,6 @@ public final class DataDirectory implements AutoCloseable {
    * time.
    */
   public static final String TEXT_LOGS = "logs";
-
-  /** The directory that held both the Raft log and the diagnostic log files in format version 1. */
-  private static final String FORMAT_1_LOGS = "log";
 
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
@@ -121,7 +116,9 @@ public final class DataDirectory implements AutoCloseable {
         directory.requireMatch("role", directory.owner.role(), role.get());
       }
       new ReservedSpace(root).adjust(disk.reservedBytes());
-      directory.upgrade();
+      if (!isUsed(root)) {
+        directory.writeMarker(markerText(null));
+      }
       return directory;
     } catch (RuntimeException e) {
       directory.close();
@@ -153,38 +150,6 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Upgrades a new or older directory to the current format. The format version is written before
-   * the Raft log is moved to its new directory, because otherwise an older release could start with
-   * an empty Raft log. After a crash, the remaining steps are repeated.
-   */
-  private void upgrade() {
-    Path marker = root.resolve(MARKER_FILE);
-    Path old = root.resolve(FORMAT_1_LOGS);
-    try {
-      if (!Files.exists(marker) || !Files.readString(marker).equals(markerText(owner))) {
-        writeMarker(markerText(owner));
-      }
-      if (!Files.exists(old.resolve("CURRENT")) || Files.exists(root.resolve(RAFT_LOG))) {
-        return;
-      }
-      Path logs = root.resolve(TEXT_LOGS);
-      LocalFiles.createPrivateDirectories(logs);
-      try (DirectoryStream<Path> texts = Files.newDirectoryStream(old, "arrowraft*.log")) {
-        for (Path text : texts) {
-          Files.move(
-              text,
-              logs.resolve("before-upgrade-" + text.getFileName()),
-              StandardCopyOption.REPLACE_EXISTING);
-        }
-      }
-      DurableFile.rename(old, root.resolve(RAFT_LOG));
-      LOG.atInfo().addKeyValue("directory", root).log("Moved the Raft log from log/ to raft/");
-    } catch (IOException e) {
-      throw RocksErrors.translate("upgrading data directory " + root, e);
-    }
-  }
-
-  /**
    * Opens or creates an engine in this directory, and verifies that it still has every write that
    * was synced. The engine's high-water mark is the file {@code NAME.mark}.
    *
@@ -199,7 +164,7 @@ public final class DataDirectory implements AutoCloseable {
           .addKeyValue("file", mark)
           .log(
               "High-water mark file not found, so a truncated WAL cannot be detected at this"
-                  + " startup. This is expected once after an upgrade.");
+                  + " startup. ");
     }
     try {
       // A node writes no data until all its engines exist, so if one engine has data, the others
@@ -397,7 +362,7 @@ public final class DataDirectory implements AutoCloseable {
       throw CorruptDataException.withoutLocation(
           "Invalid format version \"" + found + "\" in " + marker, e);
     }
-    if (version >= 1 && version <= FORMAT_VERSION) {
+    if (version == FORMAT_VERSION) {
       return;
     }
     throw new EngineException(
@@ -406,12 +371,11 @@ public final class DataDirectory implements AutoCloseable {
             + root
             + " has format version "
             + version
-            + ", but this release supports versions 1 to "
+            + ", but this release supports only version "
             + FORMAT_VERSION
             + (version > FORMAT_VERSION
                 ? ". Start the release that wrote it, or a newer one."
-                : ". Migrate the data with a release that supports both formats, or start with an"
-                    + " empty directory and let the cluster replicate the data to it."));
+                : ". Export the data with the release that wrote it, and load it into a new cluster."));
   }
 
   private static String markerText(Owner owner) {

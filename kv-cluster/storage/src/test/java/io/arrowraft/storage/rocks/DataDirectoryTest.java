@@ -63,7 +63,7 @@ class DataDirectoryTest {
   void writesFormatVersionBeforeDirectoryHasOwner() throws IOException {
     DataDirectory.open(root).close();
 
-    assertThat(root.resolve("ARROWRAFT")).hasContent("format=2");
+    assertThat(root.resolve("ARROWRAFT")).hasContent("format=3");
     try (DataDirectory directory = DataDirectory.open(root)) {
       assertThat(directory.owner()).isEmpty();
     }
@@ -71,11 +71,11 @@ class DataDirectoryTest {
 
   @Test
   void rejectsOlderFormatWithMigrationHint() throws IOException {
-    Files.writeString(root.resolve("ARROWRAFT"), "format=0\nrole=store\n");
+    Files.writeString(root.resolve("ARROWRAFT"), "format=2\nrole=store\n");
 
     assertThatThrownBy(() -> DataDirectory.open(root))
-        .hasMessageContaining("has format version 0, but this release supports versions 1 to 2")
-        .hasMessageContaining("let the cluster replicate the data to it");
+        .hasMessageContaining("has format version 2, but this release supports only version 3")
+        .hasMessageContaining("load it into a new cluster");
   }
 
   @Test
@@ -103,14 +103,14 @@ class DataDirectoryTest {
     Files.writeString(root.resolve("ARROWRAFT"), "format=99\nrole=store\n");
 
     assertThatThrownBy(() -> DataDirectory.open(root))
-        .hasMessageContaining("has format version 99, but this release supports versions 1 to 2");
+        .hasMessageContaining("has format version 99, but this release supports only version 3");
     Files.delete(root.resolve("ARROWRAFT"));
     DataDirectory.open(root).close();
   }
 
   @Test
   void reportsMalformedOwnerFileAsCorruption() throws IOException {
-    Files.writeString(root.resolve("ARROWRAFT"), "format=1\nrole=store\ncluster=x\nnode=1\n");
+    Files.writeString(root.resolve("ARROWRAFT"), "format=3\nrole=store\ncluster=x\nnode=1\n");
 
     assertThatThrownBy(() -> DataDirectory.open(root))
         .isInstanceOfSatisfying(

@@ -31,11 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -250,47 +246,6 @@ class LostFilesTest {
   }
 
   @Test
-  void upgradesDirectoryFormat1AndMovesTextLogsOutOfRaftLogDirectory() throws IOException {
-    Path root = format1();
-    Path interrupted = copyOf(root);
-    Files.writeString(interrupted.resolve("ARROWRAFT"), "format=2\nrole=store\ncluster=1\nnode=7");
-
-    for (Path each : List.of(root, interrupted)) {
-      assertComplete(each);
-      assertThat(each.resolve("log")).doesNotExist();
-      assertThat(each.resolve("logs/before-upgrade-arrowraft.log")).hasContent("text");
-      assertThat(each.resolve("ARROWRAFT")).content().startsWith("format=2");
-      assertComplete(each);
-    }
-  }
-
-  @Test
-  void rejectsFormat1WithoutItsWal() throws IOException {
-    Path root = format1();
-    for (Path wal : WalAudit.logs(root.resolve("log"))) {
-      Files.delete(wal);
-    }
-    assertLost(root, "is missing");
-  }
-
-  @Test
-  void dropsObsoleteChunkColumnFamilyOfDirectoryFormat1() throws Exception {
-    Path root = temporary.resolve("old");
-    Path engine = Files.createDirectories(root.resolve(ENGINE));
-    byte[] chunks = "column".getBytes(StandardCharsets.US_ASCII);
-    try (Options options = new Options().setCreateIfMissing(true)) {
-      try (RocksDB db = RocksDB.open(options, engine.toString());
-          ColumnFamilyHandle family = db.createColumnFamily(new ColumnFamilyDescriptor(chunks))) {
-        db.put(key(synced), key(synced++));
-        db.put(family, key(0), key(0));
-      }
-      assertComplete(root);
-      assertComplete(root);
-      assertThat(RocksDB.listColumnFamilies(options, engine.toString())).hasSize(2);
-    }
-  }
-
-  @Test
   void rejectsACorruptStagedFileBeforeIngestingIt() throws IOException {
     Path root = temporary.resolve("node");
     try (Node node = new Node(root)) {
@@ -308,18 +263,6 @@ class LostFilesTest {
       assertThat(node.engine.get(DEFAULT, key(1_000))).isNull();
       node.write(1);
     }
-  }
-
-  private Path format1() throws IOException {
-    Path root = Files.createDirectory(temporary.resolve("old"));
-    Files.writeString(root.resolve("ARROWRAFT"), "format=1\nrole=store\ncluster=1\nnode=7\n");
-    try (RocksEngine engine =
-        RocksEngine.open(
-            root.resolve("log"), ColumnFamily.logFamilies(), RocksOptions.logDefaults(), memory)) {
-      engine.write(new WriteBatch().put(RAFT, key(synced), key(synced++)), true);
-    }
-    Files.writeString(root.resolve("log/arrowraft.log"), "text");
-    return root;
   }
 
   /** Creates a directory with table files, an ingested file and several live WAL files. */

@@ -3,7 +3,7 @@ package io.arrowraft.table.evaluation;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.RowExpression;
-import io.arrowraft.table.ValueException;
+import io.arrowraft.table.error.ValueException;
 import java.time.DateTimeException;
 import java.time.ZoneOffset;
 import java.util.List;

@@ -38,7 +38,10 @@ record RowExpressionCompiler(ExpressionBinder columns, ZoneId zone) {
         return value == null ? null : ValueCasts.cast(value, cast.type(), zone);
       };
     }
-    return call((RowExpression.Call) expression, operands);
+    RowExpression.Call call = (RowExpression.Call) expression;
+    return new CollatedOperands(columns)
+        .compile(call, operands, this::call)
+        .orElseGet(() -> call(call, operands));
   }
 
   private static CompiledExpression reader(List<Integer> positions) {

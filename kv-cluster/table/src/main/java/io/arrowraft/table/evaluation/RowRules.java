@@ -4,23 +4,30 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.ExpressionSql;
+import io.arrowraft.table.NestedValues;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableConstraint.Check;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.ValueException;
+import io.arrowraft.table.error.ValueException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * The compiled defaults, generated columns and CHECK constraints of one schema version. Rows are
- * arrays of canonical values that start with the schema's columns, in order.
+ * arrays of canonical values for the columns of {@link TableSchema#asWritten}.
  */
 public final class RowRules {
+  /** Starts the name of the constraint that rejects NULLs while a column is being made NOT NULL. */
+  public static final String NOT_NULL = "NOT NULL on ";
+
   private static final int SHOWN_CHARACTERS_MAX = 100;
 
   private final List<Column> columns;
@@ -29,13 +36,14 @@ public final class RowRules {
   private final Rule[] formulas;
 
   private final List<Integer> computed;
+  private final List<Integer> touched;
   private final List<Rule> checks;
 
   /** An expression, and the constraint or column that errors name. */
   private record Rule(String owner, RowExpression stored, CompiledExpression compiled) {}
 
   public RowRules(TableSchema schema) {
-    columns = schema.columns();
+    columns = schema.asWritten().columns();
     formulas =
         columns.stream()
             .map(
@@ -51,6 +59,11 @@ public final class RowRules {
             .filter(i -> columns.get(i).isComputed())
             .boxed()
             .sorted(Comparator.comparingLong(i -> columns.get(i).id()))
+            .toList();
+    touched =
+        IntStream.range(0, schema.columns().size())
+            .filter(i -> columns.get(i).onUpdate().isPresent())
+            .boxed()
             .toList();
     checks =
         schema.constraints().stream()
@@ -104,9 +117,36 @@ public final class RowRules {
       Rule check = checks.get(i);
       if (Boolean.FALSE.equals(evaluate(check, row, null))) {
         throw new ValueException(
-            ValueException.Reason.CHECK_VIOLATED, "The row violates " + describe(check, row) + ".");
+            check.owner().startsWith("constraint " + NOT_NULL)
+                ? ValueException.Reason.NULL_NOT_ALLOWED
+                : ValueException.Reason.CHECK_VIOLATED,
+            "The row violates " + describe(check, row) + ".");
       }
     }
+  }
+
+  /**
+   * Applies {@code ON UPDATE} to a row that replaces another, unless the two are equal.
+   *
+   * @param assigned tests for the columns that the writer has set, even if to their old values
+   */
+  public void applyOnUpdate(
+      Object[] before, Object[] after, IntPredicate assigned, WriteContext context) {
+    if (touched.isEmpty() || NestedValues.equal(Arrays.asList(before), Arrays.asList(after))) {
+      return;
+    }
+    for (int at : touched) {
+      if (!assigned.test(at) && Objects.equals(before[at], after[at])) {
+        Column column = columns.get(at);
+        after[at] =
+            column.onUpdate().orElseThrow().valueAt(context.now(), context.zone(), column.type());
+      }
+    }
+  }
+
+  /** Returns whether a column has {@code ON UPDATE}. */
+  public boolean hasOnUpdate() {
+    return !touched.isEmpty();
   }
 
   /**
@@ -126,15 +166,7 @@ public final class RowRules {
         Optional.ofNullable(
             CompiledExpression.of(stored, List.of())
                 .evaluate(new Object[0], new WriteContext(now, null)));
-    return new Column(
-        added.id(),
-        added.name(),
-        added.declared(),
-        added.nullable(),
-        value,
-        value,
-        added.comment(),
-        added.generator());
+    return added.withDefault(value).withOriginDefault(value);
   }
 
   /** Describes the expression of a generated column and its inputs, for an error message. */

@@ -2,7 +2,7 @@ package io.arrowraft.table.evaluation;
 
 import io.arrowraft.table.ExpressionConstants;
 import io.arrowraft.table.RowExpression;
-import io.arrowraft.table.ValueException;
+import io.arrowraft.table.error.ValueException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

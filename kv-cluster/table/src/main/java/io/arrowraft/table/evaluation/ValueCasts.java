@@ -2,8 +2,8 @@ package io.arrowraft.table.evaluation;
 
 import io.arrowraft.table.CastStrings;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.ValueException;
 import io.arrowraft.table.Variant;
+import io.arrowraft.table.error.ValueException;
 import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantPrinter;

@@ -1,6 +1,8 @@
 package io.arrowraft.table.evaluation;
 
 import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -9,5 +11,10 @@ import java.util.function.Supplier;
  *
  * @param now the value of {@code current_timestamp()}
  * @param uuids supplies a new value for each evaluation of {@code uuid()}
+ * @param zone the time zone of the writer's session, if it has one
  */
-public record WriteContext(Instant now, Supplier<UUID> uuids) {}
+public record WriteContext(Instant now, Supplier<UUID> uuids, Optional<ZoneId> zone) {
+  public WriteContext(Instant now, Supplier<UUID> uuids) {
+    this(now, uuids, Optional.empty());
+  }
+}

@@ -1,10 +1,9 @@
 package io.arrowraft.spark.catalog.procedure;
 
-import io.arrowraft.client.internal.table.TableRestorePlan;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.error.SchemaException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -72,23 +71,8 @@ record RestoreTableProcedure(TikvCluster cluster) implements UnboundProcedure, B
         Optional.of(arguments.getString(2))
             .filter(text -> !text.isEmpty())
             .map(RestoreTableProcedure::tableName);
-    long rows =
-        cluster
-            .catalog()
-            .restore(
-                table,
-                cluster.timestampAt(millis),
-                newName,
-                RestoreTableProcedure::requireNoForeignKeys);
+    long rows = cluster.catalog().restore(table, cluster.timestampAt(millis), newName);
     return List.<Scan>of(new Outcome(newName.orElse(table), millis * 1_000, rows)).iterator();
-  }
-
-  private static void requireNoForeignKeys(TableRestorePlan plan) {
-    if (!plan.related().isEmpty()) {
-      throw invalid(
-          "Cannot restore table %s, because foreign keys connect it with %s. Restore it under a new name, or in the SQL server with foreign_key_checks = 0."
-              .formatted(plan.restored().tableName(), plan.related()));
-    }
   }
 
   private static TableName tableName(String text) {

@@ -1,18 +1,18 @@
 package io.arrowraft.spark.changelog.reader;
 
-import io.arrowraft.client.internal.keyvalue.CommittedChange;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.keyvalue.CommittedChange;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.read.pushdown.HiddenColumn;
-import io.arrowraft.spark.types.CatalystValues;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.pushdown.HiddenColumn;
+import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.PrimaryKey;
-import io.arrowraft.table.RowReader;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.RowReader;
+import io.arrowraft.table.row.TableKeys;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.arrowraft.spark.changelog.reader;
 
-import io.arrowraft.client.internal.keyvalue.CommittedChange;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.kv.keyvalue.CommittedChange;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.table.TableKeyFormatter;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeyFormatter;
 import java.util.List;
 import java.util.Optional;
 

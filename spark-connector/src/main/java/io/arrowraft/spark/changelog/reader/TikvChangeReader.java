@@ -1,6 +1,6 @@
 package io.arrowraft.spark.changelog.reader;
 
-import io.arrowraft.client.internal.keyvalue.CommittedChange;
+import io.arrowraft.kv.keyvalue.CommittedChange;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

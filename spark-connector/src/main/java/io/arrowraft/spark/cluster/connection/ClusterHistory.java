@@ -27,10 +27,7 @@ public interface ClusterHistory {
   /** Finds a table by its id at a timestamp. Scans the catalog. */
   Optional<TableSchema> tableWithId(long tableId, long timestamp);
 
-  /**
-   * Returns a stream's commit marker for a table as of a timestamp. Falls back to the legacy commit
-   * marker that earlier releases wrote.
-   */
+  /** Returns a stream's commit marker for a table as of a timestamp. */
   Optional<Bytes> streamMarker(long tableId, String stream, long timestamp);
 
   /** Returns the source from which tasks read changes. */

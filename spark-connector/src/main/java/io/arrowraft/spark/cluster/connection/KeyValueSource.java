@@ -1,11 +1,11 @@
 package io.arrowraft.spark.cluster.connection;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.keyvalue.ScanRange;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.keyvalue.ScanRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ClusterLocation;
 import java.io.Serializable;

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.cluster.connection;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.coprocessor.read.WaitStrategy;

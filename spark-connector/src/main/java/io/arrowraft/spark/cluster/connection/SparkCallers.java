@@ -1,6 +1,6 @@
 package io.arrowraft.spark.cluster.connection;
 
-import io.arrowraft.client.internal.coprocessor.QueryTag;
+import io.arrowraft.kv.coprocessor.QueryTag;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.apache.spark.SparkContext;

@@ -1,17 +1,17 @@
 package io.arrowraft.spark.cluster.connection;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportMarker;
-import io.arrowraft.client.internal.keyvalue.ChangePage;
-import io.arrowraft.client.internal.keyvalue.ChangeRange;
-import io.arrowraft.client.internal.keyvalue.CommittedChange;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.table.schema.SchemaRecords;
-import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.kv.bulk.ImportMarker;
+import io.arrowraft.kv.keyvalue.ChangePage;
+import io.arrowraft.kv.keyvalue.ChangeRange;
+import io.arrowraft.kv.keyvalue.CommittedChange;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.spark.changelog.reader.ChangePages;
 import io.arrowraft.spark.changelog.reader.ChangeSource;
 import io.arrowraft.spark.changelog.reader.ChangeTask;
@@ -76,10 +76,7 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
   public Optional<Bytes> streamMarker(long tableId, String stream, long timestamp) {
     SnapshotReader then = client().snapshotAt(new Timestamp(timestamp));
     return ClusterFailures.translated(
-        () ->
-            client()
-                .await(then.get(MetaKeys.streamMarker(tableId, stream)))
-                .or(() -> client().await(then.get(MetaKeys.legacyStreamMarker(stream)))));
+        () -> client().await(then.get(MetaKeys.streamMarker(tableId, stream))));
   }
 
   @Override

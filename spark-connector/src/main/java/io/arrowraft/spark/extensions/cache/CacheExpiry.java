@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions.cache;
 
 import io.arrowraft.spark.cluster.QueryTimestamp;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.TimestampedScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;

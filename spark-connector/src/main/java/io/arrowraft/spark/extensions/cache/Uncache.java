@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions.cache;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.table.TableName;
 import java.util.List;
 import org.apache.spark.sql.classic.SparkSession;

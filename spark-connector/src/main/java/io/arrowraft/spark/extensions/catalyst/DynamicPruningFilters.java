@@ -1,5 +1,7 @@
 package io.arrowraft.spark.extensions.catalyst;
 
+import io.arrowraft.spark.read.ScanRelations;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruningSubquery;
@@ -38,6 +40,6 @@ public final class DynamicPruningFilters {
 
   private static boolean readsOnlyTikvScans(LogicalPlan plan) {
     return Trees.list(plan.collectLeaves()).stream()
-        .allMatch(leaf -> Trees.scanOf(leaf).isPresent());
+        .allMatch(leaf -> ScanRelations.scanOf(leaf).isPresent());
   }
 }

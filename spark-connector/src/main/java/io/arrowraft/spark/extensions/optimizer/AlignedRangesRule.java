@@ -1,10 +1,11 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.AlignedRanges;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.ScanRewrite;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.SparkInternals;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -142,7 +143,7 @@ public final class AlignedRangesRule extends Rule<LogicalPlan> {
     }
     scan.align(ranges);
     return Trees.copy(
-        Trees.withScan(keyed.relation(), scan.build()),
+        ScanRelations.withScan(keyed.relation(), scan.build()),
         Map.of("keyGroupedPartitioning", old -> Option.apply(Trees.seq(transforms))));
   }
 
@@ -208,7 +209,7 @@ public final class AlignedRangesRule extends Rule<LogicalPlan> {
     if (plan instanceof Join join) {
       return throughJoin(keys, join);
     }
-    Optional<TikvScan> scan = Trees.scanOf(plan).filter(TikvScan::acceptsAlignment);
+    Optional<TikvScan> scan = ScanRelations.scanOf(plan).filter(TikvScan::acceptsAlignment);
     List<Integer> order =
         scan.stream()
             .flatMap(found -> found.rewrite().keyPrefix().stream())

@@ -2,16 +2,20 @@ package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.VariantTargets;
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.read.pushdown.FunctionCallTranslator;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.TikvExpressions;
-import io.arrowraft.spark.read.pushdown.VariantColumns;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.FunctionCallTranslator;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.TikvExpressions;
+import io.arrowraft.spark.shared.pushdown.VariantColumns;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Abs;
 import org.apache.spark.sql.catalyst.expressions.Add;
@@ -19,6 +23,7 @@ import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Collate;
 import org.apache.spark.sql.catalyst.expressions.Divide;
 import org.apache.spark.sql.catalyst.expressions.GetStructField;
 import org.apache.spark.sql.catalyst.expressions.GetTimeField;
@@ -36,6 +41,7 @@ import org.apache.spark.sql.catalyst.expressions.TaggingExpression;
 import org.apache.spark.sql.catalyst.expressions.TimeZoneAwareExpression;
 import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
 import org.apache.spark.sql.catalyst.util.V2ExpressionBuilder;
+import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.VariantType;
 import scala.Enumeration;
 import scala.jdk.javaapi.OptionConverters;
@@ -55,6 +61,15 @@ final class CatalystExpressions {
    * twice, which doubles the expression size at each level. No valid plan has this many nodes.
    */
   private static final int NODES_MAX = 20_000;
+
+  private static final Map<String, String> COLLATION_FUNCTIONS =
+      Map.of(
+          CollationCalls.SORT_KEY,
+          "SORT_KEY",
+          CollationCalls.FOLD,
+          "FOLD",
+          CollationCalls.IS_PRINTABLE_ASCII,
+          "IS_PRINTABLE_ASCII");
 
   private final ScanInput input;
   private final FunctionCallTranslator calls;
@@ -102,11 +117,34 @@ final class CatalystExpressions {
     return translated;
   }
 
+  /**
+   * Like {@link #translate}, but also accepts a collated column, for an operation that may compare
+   * its bytes.
+   */
+  Expression bytesOf(org.apache.spark.sql.catalyst.expressions.Expression node) {
+    if (!(node instanceof Attribute column) || !CollationCalls.isCollatedString(node.dataType())) {
+      return translate(node);
+    }
+    return input.aliases().containsKey(column.exprId())
+        ? bytesOf(input.aliases().get(column.exprId()))
+        : stored(column, true);
+  }
+
   private Expression ofAnyType(org.apache.spark.sql.catalyst.expressions.Expression node) {
     if (node instanceof Attribute column) {
       return input.aliases().containsKey(column.exprId())
           ? translate(input.aliases().get(column.exprId()))
-          : stored(column);
+          : stored(column, CollationCalls.isBinaryString(column.dataType()));
+    }
+    String method = CollationCalls.methodOf(node);
+    if (COLLATION_FUNCTIONS.containsKey(method)) {
+      return calls.of(
+          COLLATION_FUNCTIONS.get(method), arguments(node), FunctionCallTranslator.Mode.ANSI);
+    }
+    if ((node instanceof Cast || node instanceof Collate)
+        && CollationCalls.isBinaryString(node.dataType())
+        && node.children().head().dataType() instanceof StringType) {
+      return bytesOf(node.children().head());
     }
     Optional<VariantAccess> access = VariantAccess.of(node);
     if (access.isPresent()) {
@@ -120,7 +158,7 @@ final class CatalystExpressions {
     if (node instanceof IsNull || node instanceof IsNotNull) {
       return calls.of(
           node instanceof IsNull ? "IS_NULL" : "IS_NOT_NULL",
-          arguments(node),
+          List.of(bytesOf(node.children().head())),
           FunctionCallTranslator.Mode.ANSI);
     }
     if (node instanceof TaggingExpression) {
@@ -186,18 +224,28 @@ final class CatalystExpressions {
 
   /**
    * Resolves a column by position, because operators above the scan may spell its name differently.
+   *
+   * @param asBytes whether a collated column may be treated as a binary string, as the SQL server
+   *     treats all
    */
-  private Expression stored(Attribute column) {
+  private Expression stored(Attribute column, boolean asBytes) {
     int index = Trees.indexOf(column, Trees.list(input.relation().output()));
     NotPushableException.unless(index >= 0, column.name() + " is not a stored column");
     if (!input.scan().rewrite().returnsRows()) {
       return Expression.column(index, TikvExpressions.type(column.dataType()));
     }
     Optional<Expression.PathReference> extracted = input.scan().rewrite().extracted(index);
-    return extracted.isPresent()
-        ? extracted.get()
-        : TikvExpressions.column(
-            input.scan().schema(), input.scan().readSchema().fieldNames()[index]);
+    if (extracted.isPresent()) {
+      return extracted.get();
+    }
+    TableSchema table = input.scan().schema();
+    String name = input.scan().readSchema().fieldNames()[index];
+
+    return table
+        .column(name)
+        .filter(stored -> stored.type() instanceof TextType && asBytes)
+        .<Expression>map(stored -> Expression.column(table.indexOf(stored.id()), DataType.STRING))
+        .orElseGet(() -> TikvExpressions.column(table, name));
   }
 
   private static boolean hasMode(BinaryArithmetic node) {

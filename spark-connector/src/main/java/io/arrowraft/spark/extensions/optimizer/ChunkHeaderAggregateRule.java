@@ -1,7 +1,8 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,7 @@ public final class ChunkHeaderAggregateRule extends Rule<LogicalPlan> {
           .filter(LocalRelation.class::isInstance)
           .map(LocalRelation.class::cast);
     }
-    return Trees.scanOf(plan)
+    return ScanRelations.scanOf(plan)
         .flatMap(TikvScan::rowsFromHeaders)
         .map(rows -> local(plan.output(), rows));
   }

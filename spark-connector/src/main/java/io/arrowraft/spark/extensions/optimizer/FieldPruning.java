@@ -1,7 +1,8 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.ScanRewrite;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ final class FieldPruning {
         SchemaPruning.pruneSchema(
             relation.schema(),
             SchemaPruning.identifyRootFields(project.projectList(), Trees.seq(List.of())));
-    ScanRewrite scan = Trees.scanOf(relation).orElseThrow().rewrite();
+    ScanRewrite scan = ScanRelations.scanOf(relation).orElseThrow().rewrite();
     List<Attribute> columns = new ArrayList<>();
     for (Attribute column : Trees.list(relation.output())) {
       DataType type = required.fields()[columns.size()].dataType();

@@ -1,9 +1,10 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.ScanRewrite;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +73,7 @@ final class HavingPushDown {
 
   /**
    * Returns whether the scan aggregates by a key prefix and Spark merges none of its groups with
-   * each other, as it does for DISTINCT aggregates.
+   * each other, as it does for DISTINCT aggregates and collated keys.
    */
   private static boolean hasGroupsOf(Aggregate aggregate, ScanInput input) {
     ScanRewrite scan = input.scan().rewrite();
@@ -85,7 +86,9 @@ final class HavingPushDown {
             .toList();
     return Trees.list(input.relation().output()).stream()
         .limit(scan.groupingKeys())
-        .allMatch(key -> Trees.indexOf(key, keys) >= 0);
+        .allMatch(
+            key ->
+                Trees.indexOf(key, keys) >= 0 && !CollationCalls.isCollatedString(key.dataType()));
   }
 
   private static Expression unaliased(Expression key, ScanInput input) {

@@ -1,8 +1,9 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.SparkInternals;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,7 +57,7 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
     Rewrite(LogicalPlan plan, SQLConf settings) {
       this.settings = settings;
       for (LogicalPlan leaf : Trees.list(plan.collectLeaves())) {
-        Trees.scanOf(leaf).ifPresent(scan -> uses.merge(scan, 1, Integer::sum));
+        ScanRelations.scanOf(leaf).ifPresent(scan -> uses.merge(scan, 1, Integer::sum));
       }
       for (Filter filter : Trees.nodes(plan, Filter.class)) {
         for (var pruning : Trees.nodes(filter.condition(), DynamicPruningSubquery.class)) {
@@ -115,7 +116,7 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
     }
 
     private LogicalPlan withPrunings(LogicalPlan node) {
-      return Trees.filter(Trees.scanOf(node).map(prunings::get).orElse(List.of()), node);
+      return Trees.filter(ScanRelations.scanOf(node).map(prunings::get).orElse(List.of()), node);
     }
 
     /**
@@ -132,8 +133,8 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
       return plan.transformUp(
           Trees.everywhere(
               node ->
-                  Trees.scanOf(node)
-                      .map(scan -> Trees.withScan(node, transfer.filtered(scan)))
+                  ScanRelations.scanOf(node)
+                      .map(scan -> ScanRelations.withScan(node, transfer.filtered(scan)))
                       .orElseGet(() -> node.transformExpressionsUp(Trees.everywhere(inPrunings)))));
     }
   }

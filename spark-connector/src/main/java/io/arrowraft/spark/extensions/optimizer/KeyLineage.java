@@ -1,7 +1,8 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -82,7 +83,7 @@ final class KeyLineage {
     if (plan instanceof Join join) {
       return ofJoin(key, join);
     }
-    return Trees.scanOf(plan)
+    return ScanRelations.scanOf(plan)
         .flatMap(
             scan ->
                 scan.joinSide().keyPosition(index).map(position -> new Origin(scan, key, position)))

@@ -1,7 +1,8 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.MonotonicallyIncreasingID;
@@ -32,7 +33,7 @@ final class MergePlans {
         && alias.child() instanceof MonotonicallyIncreasingID
         && alias.name().equals(MergeRows.ROW_ID())
         && Trees.list(plan.collectLeaves()).stream()
-            .allMatch(leaf -> Trees.scanOf(leaf).filter(TikvScan::isRowLevel).isPresent());
+            .allMatch(leaf -> ScanRelations.scanOf(leaf).filter(TikvScan::isRowLevel).isPresent());
   }
 
   /**

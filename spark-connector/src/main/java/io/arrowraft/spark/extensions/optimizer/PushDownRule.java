@@ -1,11 +1,11 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.SortKey;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.ScanRewrite;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.TikvOrder;
-import io.arrowraft.spark.read.pushdown.VariantColumns;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.TikvOrder;
+import io.arrowraft.spark.shared.pushdown.VariantColumns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,23 @@ public final class PushDownRule extends Rule<LogicalPlan> {
           remaining.remove(condition);
         }
       } catch (NotPushableException why) {
-        scan.explain(Trees.sql(condition), why);
+        CatalystExpressions expressions = new CatalystExpressions(input, scan.calls());
+        CollatedFilters.relaxed(condition)
+            .flatMap(
+                relaxed ->
+                    NotPushableException.attempt(
+                        () -> {
+                          scan.filter(
+                              scan.calls().requireInfallible(expressions.translate(relaxed)));
+                          return relaxed;
+                        }))
+            .ifPresentOrElse(
+                relaxed ->
+                    scan.explain(
+                        "recheck of " + Trees.sql(condition),
+                        new NotPushableException(
+                            "stores apply Spark's collations only to ASCII strings")),
+                () -> scan.explain(Trees.sql(condition), why));
       }
     }
     LogicalPlan rows = input.over(scan.build());

@@ -1,7 +1,8 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,7 @@ record ScanInput(
         filtered = true;
       }
     }
-    Optional<TikvScan> scan = Trees.scanOf(node);
+    Optional<TikvScan> scan = ScanRelations.scanOf(node);
     return scan.isEmpty()
         ? Optional.empty()
         : Optional.of(new ScanInput(plan, node, scan.get(), aliases, filtered));
@@ -72,7 +73,7 @@ record ScanInput(
 
   /** Returns the input with its scan replaced by one that has the same columns. */
   LogicalPlan over(TikvScan other) {
-    return over(Trees.withScan(relation, other));
+    return over(ScanRelations.withScan(relation, other));
   }
 
   /** Returns the input with its leaf replaced. */
@@ -83,7 +84,7 @@ record ScanInput(
   /** Returns the relation with another scan and without its reported ordering and partitioning. */
   LogicalPlan unordered(TikvScan other) {
     return Trees.copy(
-        Trees.withScan(relation, other),
+        ScanRelations.withScan(relation, other),
         Map.of("keyGroupedPartitioning", old -> Option.empty(), "ordering", old -> Option.empty()));
   }
 }

@@ -2,9 +2,10 @@ package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.TikvAggregates;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.TikvAggregates;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,6 +146,15 @@ final class SplitAggregate {
     if (function instanceof Count count) {
       return count(Trees.list(count.children()), filter);
     }
+    if (function instanceof Min min
+        && filter.isEmpty()
+        && groupBy.stream()
+            .anyMatch(
+                key ->
+                    CollationCalls.methodOf(key).equals(CollationCalls.SORT_KEY)
+                        && key.children().head().semanticEquals(min.child()))) {
+      return over(min, parts.key(min.child()));
+    }
     if (function instanceof Sum sum) {
       return over(sum, partialSum(sum.child(), filter));
     }
@@ -185,7 +195,7 @@ final class SplitAggregate {
           values.size() == 1
               ? values.get(0)
               : nullUnless(Option.apply(present.orElse(null)), Literal.TrueLiteral());
-      part = parts.add(AggregateCall.count(parts.translate(nullUnless(filter, counted))));
+      part = parts.add(AggregateCall.count(parts.bytesOf(nullUnless(filter, counted))));
     }
     return new Coalesce(
         Trees.seq(

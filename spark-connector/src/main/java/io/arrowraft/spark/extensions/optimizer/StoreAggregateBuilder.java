@@ -3,12 +3,13 @@ package io.arrowraft.spark.extensions.optimizer;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.ScanRewrite;
-import io.arrowraft.spark.read.pushdown.FunctionCallTranslator;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.TikvAggregates;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.FunctionCallTranslator;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.TikvAggregates;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
@@ -42,15 +43,27 @@ final class StoreAggregateBuilder {
     return expressions.translate(value);
   }
 
+  /** See {@link CatalystExpressions#bytesOf}. */
+  Expression bytesOf(org.apache.spark.sql.catalyst.expressions.Expression value) {
+    return expressions.bytesOf(value);
+  }
+
   Expression summand(org.apache.spark.sql.catalyst.expressions.Expression value) {
     return TikvAggregates.summand(translate(value), scan.options().floatingSum());
   }
 
-  /** Adds a grouping key and returns its attribute. */
+  /**
+   * Adds a grouping key and returns its attribute. Stores group strings by their bytes, and Spark
+   * merges those groups.
+   */
   org.apache.spark.sql.catalyst.expressions.Expression key(
       org.apache.spark.sql.catalyst.expressions.Expression value) {
+    if (CollationCalls.methodOf(value).equals(CollationCalls.SORT_KEY)) {
+      return CollationCalls.sortKeyOf(
+          key(value.children().head()), CollationCalls.collationOf(value));
+    }
     return keys.computeIfAbsent(
-        TikvAggregates.groupKey(translate(value)),
+        TikvAggregates.groupKey(expressions.bytesOf(value)),
         key -> Trees.attribute("group_col_" + keys.size(), value.dataType(), value.nullable()));
   }
 
@@ -90,7 +103,7 @@ final class StoreAggregateBuilder {
   boolean includePrimaryKey(List<org.apache.spark.sql.catalyst.expressions.Expression> values) {
     TableSchema schema = input.scan().schema();
     List<Column> key = schema.primaryKeyColumns();
-    List<Expression> translated = values.stream().map(this::translate).toList();
+    List<Expression> translated = values.stream().map(this::bytesOf).toList();
     return !key.isEmpty()
         && key.stream()
             .map(column -> Expression.column(schema.indexOf(column.id()), column.type()))

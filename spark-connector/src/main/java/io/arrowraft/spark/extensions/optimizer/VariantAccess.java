@@ -2,9 +2,9 @@ package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.Expression.PathReference;
 import io.arrowraft.coprocessor.plan.VariantTargets;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.VariantColumns;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.VariantColumns;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import java.time.ZoneId;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Cast;

@@ -1,11 +1,11 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.Expression.PathReference;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.read.ScanRewrite;
-import io.arrowraft.spark.read.pushdown.NotPushableException;
-import io.arrowraft.spark.read.pushdown.VariantColumns;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.shared.pushdown.VariantColumns;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -2,8 +2,8 @@ package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.catalog.ddl.GeneratedColumns;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.GeneratedColumns;
 import io.arrowraft.spark.version.SparkInternals;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.ResolvedFieldName;

@@ -2,7 +2,7 @@ package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.CatalogLookup;
 import io.arrowraft.spark.version.SparkInternals;
 import java.util.Map;

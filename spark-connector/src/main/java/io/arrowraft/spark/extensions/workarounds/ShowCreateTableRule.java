@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.catalog.ddl.GeneratedColumns;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.GeneratedColumns;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions.workarounds;
 
-import io.arrowraft.client.internal.table.ViewDefinition;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.NameResolver;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.SparkInternals;
 import java.util.Arrays;
 import java.util.Map;

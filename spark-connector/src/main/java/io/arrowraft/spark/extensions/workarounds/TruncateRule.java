@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions.workarounds;
 
-import io.arrowraft.client.internal.table.change.SchemaChange;
+import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.Map;
 import java.util.Set;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;

@@ -2,10 +2,10 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.extensions.workarounds.RelationOptionsRule;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvWriteOptions;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.CatalogLookup;
 import io.arrowraft.spark.version.SparkInternals;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.table.TableSchema;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;

@@ -2,11 +2,11 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.catalog.ddl.SchemaMerge;
-import io.arrowraft.spark.catalog.ddl.TableProperties;
-import io.arrowraft.spark.extensions.catalyst.Trees;
 import io.arrowraft.spark.options.TikvWriteOptions;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.SchemaMerge;
+import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.spark.write.SuppliedColumns;
 import io.arrowraft.table.TableSchema;

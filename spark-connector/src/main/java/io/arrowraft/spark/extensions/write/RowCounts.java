@@ -1,7 +1,7 @@
 package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.spark.write.WriteMetrics;
 import java.util.Arrays;

@@ -5,11 +5,12 @@ import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.IndexChoice;
-import io.arrowraft.spark.read.pushdown.TikvKeyRanges;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.spark.shared.pushdown.TikvKeyRanges;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.IndexEntries;
+import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.IndexEntries;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class AccessPlanner {
     }
     List<IndexAccess> readable =
         schema.indexes().stream()
-            .filter(index -> index.state().reads())
+            .filter(IndexSchema::isSearchable)
             .map(
                 index ->
                     new IndexAccess(

@@ -5,8 +5,9 @@ import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.TableScan;
-import io.arrowraft.spark.read.pushdown.ScanPlan;
-import io.arrowraft.spark.read.pushdown.TikvOrder;
+import io.arrowraft.spark.shared.pushdown.ScanPlan;
+import io.arrowraft.spark.shared.pushdown.TikvOrder;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.IndexSchema;
@@ -94,6 +95,9 @@ record IndexPlans(TableSchema schema, IndexSchema index) {
 
   private Optional<Integer> partOf(ScanColumn column) {
     int indexed = index.columnIds().size();
+    if (schema.columnById(column.columnId()).flatMap(Column::collation).isPresent()) {
+      return Optional.empty(); // an entry has only the sort key
+    }
     if (column.source() instanceof ColumnSource.Handle) {
       return Optional.of(indexed);
     }

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.read.access;
 
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.statistics.RangeSize;

@@ -1,19 +1,19 @@
 package io.arrowraft.spark.read.access;
 
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.read.pushdown.KeySelection;
-import io.arrowraft.spark.read.pushdown.TikvKeyRanges;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
+import io.arrowraft.spark.shared.pushdown.KeySelection;
+import io.arrowraft.spark.shared.pushdown.TikvKeyRanges;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.Selectivity;
 import io.arrowraft.spark.statistics.TableStatistics;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.IndexEntries;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import java.util.function.LongPredicate;
 

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.read.keyvalue;
 
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.keyvalue.ScanRange;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.spark.cluster.connection.KeyValueSource;
 import io.arrowraft.spark.read.TikvInputPartition;
 import io.arrowraft.spark.read.columnar.ReadTask;

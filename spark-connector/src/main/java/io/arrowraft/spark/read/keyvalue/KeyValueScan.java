@@ -1,9 +1,9 @@
 package io.arrowraft.spark.read.keyvalue;
 
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.connection.KeyValueSource;

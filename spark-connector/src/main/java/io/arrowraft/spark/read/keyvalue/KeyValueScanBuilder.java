@@ -1,10 +1,10 @@
 package io.arrowraft.spark.read.keyvalue;
 
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.read.pushdown.OrderedPushDown;
+import io.arrowraft.spark.shared.pushdown.OrderedPushDown;
 import java.util.List;
 import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.Scan;

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.write.transaction;
 
-import io.arrowraft.client.internal.table.schema.StreamMarkers;
+import io.arrowraft.catalog.record.StreamMarkers;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvWriteOptions;

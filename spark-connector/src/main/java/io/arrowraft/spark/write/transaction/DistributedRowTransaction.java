@@ -1,23 +1,23 @@
 package io.arrowraft.spark.write.transaction;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.OutcomeUnknownException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.txn.DistributedTransaction;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.TaskWriteSet;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.DistributedTransaction;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.cluster.connection.StoredHistory;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ClusterLocation;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.TableSchemaCodec;
+import io.arrowraft.table.codec.TableSchemaCodec;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +96,7 @@ public final class DistributedRowTransaction implements RowTransaction {
       CommitMarker batch) {
     AsyncClient client = SharedClients.instance().to(location).client();
     Bytes key = MetaKeys.streamMarker(table.tableId(), batch.stream());
-    Bytes legacyKey = MetaKeys.legacyStreamMarker(batch.stream());
+
     Optional<Bytes> marker =
         new StoredHistory(location).streamMarker(table.tableId(), batch.stream(), timestamp);
     if (batch.isCommitted(table.tableName(), marker)) {
@@ -108,17 +108,13 @@ public final class DistributedRowTransaction implements RowTransaction {
             table,
             timestamp,
             writeSets + 1,
-            List.of(
-                KeyRange.point(key.unsafeArray()),
-                KeyRange.point(legacyKey.unsafeArray()),
-                keysOf(table)));
+            List.of(KeyRange.point(key.unsafeArray()), keysOf(table)));
+
     try {
       TaskWriteSet share = client.await(rows.transaction.writeSet(writeSets, 0));
       OptimisticTransaction part = share.part();
       part.put(key, batch.marker());
-      if (marker.filter(StreamBatch::isLegacy).isPresent()) {
-        part.delete(legacyKey);
-      }
+
       client.await(share.prewrite(part));
       client.await(share.finish());
       return Optional.of(rows);

@@ -14,7 +14,7 @@ import java.util.Optional;
  * stream's commit marker in the table.
  *
  * <p>The commit marker consists of a version byte followed by the number and the fingerprint of the
- * last committed batch. Earlier releases stored only the number.
+ * last committed batch.
  *
  * @param stream the query id in the checkpoint
  * @param fingerprint hash of the batch's entry in the offset log
@@ -34,9 +34,9 @@ public record StreamBatch(
   private static final byte VERSION = 1;
   private static final int MARKER_BYTES = 1 + 2 * Long.BYTES;
 
-  private record Marker(long number, Optional<Long> fingerprint) {
+  private record Marker(long number, long fingerprint) {
     boolean is(long otherNumber, long otherFingerprint) {
-      return number == otherNumber && fingerprint.map(own -> own == otherFingerprint).orElse(true);
+      return number == otherNumber && fingerprint == otherFingerprint;
     }
   }
 
@@ -133,25 +133,15 @@ public record StreamBatch(
         + " missing. Restore a checkpoint and a table that belong together.";
   }
 
-  /**
-   * Returns whether a commit marker has the format of earlier releases, which holds only the batch
-   * number.
-   */
-  static boolean isLegacy(Bytes marker) {
-    return marker.length() == Long.BYTES;
-  }
-
   private Marker decode(TableName table, Bytes stored) {
     ByteBuffer bytes = ByteBuffer.wrap(stored.unsafeArray());
-    if (isLegacy(stored)) {
-      return new Marker(bytes.getLong(), Optional.empty());
-    }
+
     if (stored.length() != MARKER_BYTES || bytes.get() != VERSION) {
       throw TikvException.of(
           TikvException.Code.UNSUPPORTED,
           "The marker of stream %s in table %s has an unknown format (%s). Upgrade the connector."
               .formatted(stream, table, stored));
     }
-    return new Marker(bytes.getLong(), Optional.of(bytes.getLong()));
+    return new Marker(bytes.getLong(), bytes.getLong());
   }
 }

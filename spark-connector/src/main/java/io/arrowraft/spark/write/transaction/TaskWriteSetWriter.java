@@ -1,21 +1,21 @@
 package io.arrowraft.spark.write.transaction;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.RowEdit;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowEdit;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.TaskWriteSet;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.NestedValues;
 import io.arrowraft.table.Struct;
-import io.arrowraft.table.TableKeyFormatter;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.Variant;
+import io.arrowraft.table.row.TableKeyFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,12 +1,12 @@
 package io.arrowraft.spark.write.transaction;
 
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.table.PartitionKeys;
-import io.arrowraft.table.RowReader;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.PartitionKeys;
+import io.arrowraft.table.row.RowReader;
+import io.arrowraft.table.row.TableKeys;
 import java.util.Set;
 import java.util.TreeSet;
 

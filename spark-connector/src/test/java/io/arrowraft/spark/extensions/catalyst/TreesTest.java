@@ -2,6 +2,7 @@ package io.arrowraft.spark.extensions.catalyst;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.expressions.And;

@@ -3,7 +3,7 @@ package io.arrowraft.spark.extensions.optimizer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.RuleTestBase;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.arrowraft.spark.RuleTestBase;
-import io.arrowraft.spark.catalog.ddl.StreamTables;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.StreamTables;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.V2TableReference;

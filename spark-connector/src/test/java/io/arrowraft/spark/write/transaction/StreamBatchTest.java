@@ -20,10 +20,6 @@ class StreamBatchTest {
     return Optional.of(batch(number, fingerprint, 0).marker());
   }
 
-  private static Optional<Bytes> legacyMarker(int number) {
-    return Optional.of(Bytes.ofHex("000000000000000" + number));
-  }
-
   private static void assertRejected(Optional<Bytes> marker, String words) {
     assertThatThrownBy(() -> FIFTH.isCommitted(TABLE, marker)).hasMessageContaining(words);
   }
@@ -42,14 +38,6 @@ class StreamBatchTest {
     assertRejected(marker(4, 41), "different batch 4");
     assertRejected(marker(5, 51), "is not a replay");
     assertRejected(marker(6, 60), "is not a replay");
-  }
-
-  @Test
-  void comparesOnlyBatchNumberForLegacyCommitMarker() {
-    assertThat(FIFTH.isCommitted(TABLE, legacyMarker(4))).isFalse();
-    assertThat(FIFTH.isCommitted(TABLE, legacyMarker(5))).isTrue();
-    assertRejected(legacyMarker(3), "lacks batches 4 to 4");
-    assertRejected(legacyMarker(6), "is not a replay");
   }
 
   @Test

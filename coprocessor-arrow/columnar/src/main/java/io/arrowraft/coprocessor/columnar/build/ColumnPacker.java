@@ -7,7 +7,7 @@ import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.source.EncodedRowBatch;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.table.CorruptRowException;
+import io.arrowraft.table.error.CorruptRowException;
 import io.arrowraft.table.variant.UnsupportedVariantException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

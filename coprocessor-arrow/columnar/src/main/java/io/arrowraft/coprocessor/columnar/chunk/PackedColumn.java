@@ -208,7 +208,7 @@ public final class PackedColumn {
     /**
      * Appends at most {@link RowBatch#ROWS_MAX} rows.
      *
-     * @throws io.arrowraft.table.CorruptRowException if a stored value is not valid for the
+     * @throws io.arrowraft.table.error.CorruptRowException if a stored value is not valid for the
      *     column's type
      */
     public Builder add(EncodedRowBatch batch) {

@@ -200,6 +200,7 @@ final class ExtremePlans extends RandomPlans {
         .forEach(each -> arguments.add(expression(each, depth - 1)));
     switch (function) {
       case UPPER -> arguments.set(1, TO_UPPER);
+      case SORT_KEY, FOLD -> arguments.set(1, Literal.of("utf8mb4_0900_as_cs"));
       case LOWER -> arguments.set(1, TO_LOWER);
       case AT_ZONE -> arguments.set(1, ZONE);
       case LPAD, RPAD -> arguments.set(1, Literal.of(DataType.INTEGER, size(10) - 3L));

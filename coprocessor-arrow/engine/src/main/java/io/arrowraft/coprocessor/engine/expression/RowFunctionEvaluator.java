@@ -216,6 +216,16 @@ final class RowFunctionEvaluator implements Evaluator, RowFunction.Arguments, Ro
   }
 
   @Override
+  public void set(byte[] bytes, int length) {
+    ((BytesVector) result).set(row, bytes, length);
+  }
+
+  @Override
+  public void appendByte(int value) {
+    ((BytesVector) result).appendByte(row, value);
+  }
+
+  @Override
   public void copy(int argument) {
     result.copyValue(row, arguments[argument], row);
   }

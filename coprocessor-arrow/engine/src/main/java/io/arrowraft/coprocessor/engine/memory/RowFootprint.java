@@ -27,6 +27,9 @@ import java.util.Map;
  * MemoryBudget} enforces the limit.
  */
 public final class RowFootprint {
+  /** A sort key has up to three weights of two bytes for each ASCII character. */
+  private static final int SORT_KEY_GROWTH = 6;
+
   /** Target working memory per batch. */
   private static final long BATCH_BYTES = 4 << 20;
 
@@ -171,7 +174,10 @@ public final class RowFootprint {
     } else if (expression instanceof Call call) {
       // A string result is about as long as all its arguments, so it counts as one more copy of
       // them.
-      double ofArguments = isString ? count + 1 : 0;
+      double ofArguments =
+          isString
+              ? (count + 1) * (call.function() == ScalarFunction.SORT_KEY ? SORT_KEY_GROWTH : 1)
+              : 0;
       fixedBytes += ofArguments * addedBytes(call);
       add(call.arguments().get(0), ofArguments + searchCost(call), copies);
       if (!hasLookupTable(call)) {

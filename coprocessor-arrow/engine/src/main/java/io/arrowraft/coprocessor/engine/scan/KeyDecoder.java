@@ -7,12 +7,12 @@ import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.table.ColumnSource;
-import io.arrowraft.table.CorruptRowException;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.Datums;
-import io.arrowraft.table.IndexEntries;
-import io.arrowraft.table.PackedTime;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.encoding.Datums;
+import io.arrowraft.table.encoding.PackedTime;
+import io.arrowraft.table.error.CorruptRowException;
+import io.arrowraft.table.row.IndexEntries;
+import io.arrowraft.table.row.TableKeys;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 

@@ -3,10 +3,10 @@ package io.arrowraft.coprocessor.engine.scan;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.EncodedRowBatch;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
-import io.arrowraft.table.CorruptRowException;
-import io.arrowraft.table.RowLayout;
-import io.arrowraft.table.RowShape;
-import io.arrowraft.table.RowShapes;
+import io.arrowraft.table.encoding.RowLayout;
+import io.arrowraft.table.error.CorruptRowException;
+import io.arrowraft.table.row.RowShape;
+import io.arrowraft.table.row.RowShapes;
 import java.nio.ByteBuffer;
 
 /**

@@ -38,8 +38,8 @@ public final class RowDecoder {
    * Decodes one column of the rows {@code alive[0..count)} into {@code target}, replacing its
    * contents. String values reference the batch's buffer.
    *
-   * @throws io.arrowraft.table.CorruptRowException if a stored value is not valid for the column's
-   *     type
+   * @throws io.arrowraft.table.error.CorruptRowException if a stored value is not valid for the
+   *     column's type
    */
   public void decode(int column, int[] alive, int count, Vector target) {
     decoders[column].decode(rows, alive, count, target);

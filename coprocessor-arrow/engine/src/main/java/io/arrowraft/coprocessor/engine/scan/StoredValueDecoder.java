@@ -4,11 +4,11 @@ import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.table.CorruptRowException;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.DecimalLayout;
-import io.arrowraft.table.PackedTime;
-import io.arrowraft.table.RowLayout;
+import io.arrowraft.table.encoding.DecimalLayout;
+import io.arrowraft.table.encoding.PackedTime;
+import io.arrowraft.table.encoding.RowLayout;
+import io.arrowraft.table.error.CorruptRowException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 

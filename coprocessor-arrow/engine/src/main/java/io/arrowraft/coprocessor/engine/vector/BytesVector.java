@@ -149,10 +149,23 @@ public final class BytesVector extends Vector {
   }
 
   public void set(int row, byte[] bytes) {
-    reserveBytes(bytes.length);
+    set(row, bytes, bytes.length);
+  }
+
+  public void set(int row, byte[] bytes, int length) {
+    reserveBytes(length);
     starts[row] = own.position();
-    lengths[row] = bytes.length;
-    own.put(bytes);
+    lengths[row] = length;
+    own.put(bytes, 0, length);
+  }
+
+  /** Appends a byte to a row's value, with the same restriction as {@link #append}. */
+  public void appendByte(int row, int value) {
+    reserveBytes(1);
+    if (lengths[row]++ == 0) {
+      starts[row] = own.position();
+    }
+    own.put((byte) value);
   }
 
   /** Ensures capacity for {@code length} more bytes of values. */

@@ -159,6 +159,12 @@ public abstract class RowFunction {
     /** Sets a string of bounded length, such as a formatted number or a digest. */
     void set(String text);
 
+    /** Sets a string or binary result to the first {@code length} bytes of an array. */
+    void set(byte[] bytes, int length);
+
+    /** Appends the low eight bits of a value to the binary result. */
+    void appendByte(int value);
+
     /** Sets the result to an argument of the same type. */
     void copy(int argument);
 

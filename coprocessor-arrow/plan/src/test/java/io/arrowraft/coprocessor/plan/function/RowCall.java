@@ -207,6 +207,16 @@ final class RowCall implements RowFunction.Arguments, RowFunction.Result {
   }
 
   @Override
+  public void set(byte[] bytes, int length) {
+    appended.write(bytes, 0, length);
+  }
+
+  @Override
+  public void appendByte(int value) {
+    appended.write(value);
+  }
+
+  @Override
   public void overflow() {
     result = Optional.of(OVERFLOW);
   }

@@ -1,7 +1,7 @@
 package io.arrowraft.bench.olap;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.cli.ArrowraftCommand;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;

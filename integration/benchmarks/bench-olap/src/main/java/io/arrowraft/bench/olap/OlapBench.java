@@ -1,6 +1,6 @@
 package io.arrowraft.bench.olap;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.tpch.TpchQuery;
 import io.arrowraft.tpch.TpchTables;

@@ -1,7 +1,7 @@
 package io.arrowraft.bench.olap;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;

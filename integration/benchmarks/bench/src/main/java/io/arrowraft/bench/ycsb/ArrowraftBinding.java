@@ -1,12 +1,12 @@
 package io.arrowraft.bench.ycsb;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.CommitModes;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

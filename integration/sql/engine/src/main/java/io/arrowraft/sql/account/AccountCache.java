@@ -1,10 +1,10 @@
 package io.arrowraft.sql.account;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.UserAccount;
-import io.arrowraft.client.internal.table.UserAccounts;
-import io.arrowraft.client.internal.table.UserAccounts.Snapshot;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.user.UserAccount;
+import io.arrowraft.catalog.user.UserAccounts;
+import io.arrowraft.catalog.user.UserAccounts.Snapshot;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.EngineContext;

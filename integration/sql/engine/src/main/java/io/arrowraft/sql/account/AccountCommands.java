@@ -1,8 +1,8 @@
 package io.arrowraft.sql.account;
 
-import io.arrowraft.client.internal.table.UserAccount;
-import io.arrowraft.client.internal.table.UserAccount.Grant;
-import io.arrowraft.client.internal.table.UserAccount.PasswordHash;
+import io.arrowraft.catalog.user.UserAccount;
+import io.arrowraft.catalog.user.UserAccount.Grant;
+import io.arrowraft.catalog.user.UserAccount.PasswordHash;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.account;
 
-import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlUser;
 import java.util.Map;
@@ -40,14 +40,11 @@ final class AuthenticatedUser implements SqlUser {
 
   @Override
   public boolean has(Privilege privilege, String namespace, String table) {
-    Set<UserAccount.Grant> grants = grants();
-    if (grants.contains(GrantScope.CLUSTER.grant(privilege))) {
-      return true;
-    }
-    return namespace != null
-        && (grants.contains(new GrantScope(namespace, "").grant(privilege))
-            || (table != null
-                && grants.contains(new GrantScope(namespace, table).grant(privilege))));
+    GrantScope scope =
+        namespace == null
+            ? GrantScope.CLUSTER
+            : new GrantScope(namespace, table == null ? "" : table);
+    return scope.grant(privilege).isImpliedBy(grants());
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.arrowraft.sql.account;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.arrowraft.client.internal.table.UserAccount;
-import io.arrowraft.client.internal.table.UserAccount.PasswordHash;
+import io.arrowraft.catalog.user.UserAccount;
+import io.arrowraft.catalog.user.UserAccount.PasswordHash;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.sql.error.SqlError;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.account;
 
-import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.text.Token;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.account;
 
-import io.arrowraft.client.internal.table.UserAccount;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.user.UserAccount;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.account;
 
-import io.arrowraft.client.internal.table.UserAccount;
+import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.threads.SystemTime;

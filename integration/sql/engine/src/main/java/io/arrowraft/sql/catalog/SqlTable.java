@@ -2,11 +2,12 @@ package io.arrowraft.sql.catalog;
 
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.spark.catalog.NameResolver;
-import io.arrowraft.spark.read.pushdown.HiddenColumn;
-import io.arrowraft.spark.read.pushdown.RowIdColumn;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.pushdown.HiddenColumn;
+import io.arrowraft.spark.shared.pushdown.RowIdColumn;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -16,6 +17,8 @@ import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 import scala.Option;
 
 /**
@@ -64,10 +67,23 @@ public record SqlTable(
   @Override
   public Column[] columns() {
     return tableSchema.columns().stream()
-        .map(
-            each ->
-                Column.create(each.name(), SparkTypes.declared(each.declared()), each.nullable()))
+        .map(each -> Column.create(each.name(), typeOf(each), each.nullable()))
         .toArray(Column[]::new);
+  }
+
+  /** Returns the declared type of a column, without a collation that the server applies itself. */
+  public static DataType typeOf(io.arrowraft.table.Column column) {
+    return SparkTypes.declared(
+        column.collation().isPresent()
+            ? TextType.withCollation(column.declared(), Optional.empty())
+            : column.declared());
+  }
+
+  /** Like {@link #typeOf}, but without the lengths of strings. */
+  public static DataType valueTypeOf(io.arrowraft.table.Column column) {
+    return column.collation().isPresent()
+        ? DataTypes.StringType
+        : SparkTypes.toSpark(column.type());
   }
 
   @Override

@@ -1,11 +1,11 @@
 package io.arrowraft.sql.catalog;
 
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.table.ViewDefinition;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.session.StatementContext;

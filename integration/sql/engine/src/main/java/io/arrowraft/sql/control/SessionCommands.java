@@ -1,6 +1,6 @@
 package io.arrowraft.sql.control;
 
-import io.arrowraft.client.internal.table.schema.CatalogNames;
+import io.arrowraft.catalog.name.CatalogNames;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
@@ -80,7 +80,7 @@ public final class SessionCommands {
   public SqlCommand use(String name) {
     return context -> {
       List<String> namespaces =
-          new ArrayList<>(context.await(context.engine().client().tables().namespaces()));
+          new ArrayList<>(context.await(context.engine().client().tables().namespaces().list()));
       namespaces.add("information_schema");
       List<String> matches = CatalogNames.candidates(namespaces, name);
       String found = matches.size() == 1 ? matches.get(0) : name;

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.control;
 
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;
@@ -63,12 +64,15 @@ final class SetCommand implements SqlCommand {
         || tokens.accept("CHARSET")
         || tokens.accept("CHARACTER", "SET")) {
       String name = tokens.accept("DEFAULT") ? "utf8mb4" : tokens.identifierOrString();
-      if (tokens.accept("COLLATE")) {
-        tokens.identifierOrString();
-      }
+      Optional<String> collation =
+          tokens.accept("COLLATE") ? Optional.of(tokens.identifierOrString()) : Optional.empty();
       assign(SystemVariable.CHARACTER_SET_CLIENT, name, context);
       assign(SystemVariable.CHARACTER_SET_CONNECTION, name, context);
       assign(SystemVariable.CHARACTER_SET_RESULTS, name, context);
+      assign(
+          SystemVariable.COLLATION_CONNECTION,
+          MysqlCollations.declared(Optional.of(name), collation).orElseThrow(),
+          context);
     } else if (tokens.accept("TIME", "ZONE")) {
       assign(SystemVariable.TIME_ZONE, tokens.string(), context);
     } else {

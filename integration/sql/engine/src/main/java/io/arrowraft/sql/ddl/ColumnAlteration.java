@@ -1,12 +1,13 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.table.change.SchemaChange;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
-import io.arrowraft.sql.dialect.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.metadata.TableKey;
@@ -14,9 +15,11 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaEdit;
-import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
+import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.collation.Collation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,7 +36,6 @@ import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StringType;
-import org.apache.spark.sql.types.VarcharType;
 import org.apache.spark.sql.types.VariantType;
 
 /** Translates the actions of MySQL's {@code ALTER TABLE} on columns to schema changes. */
@@ -42,50 +44,47 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   void addColumns(List<TableElement> elements, Optional<ColumnPosition> position) {
     for (TableElement element : elements) {
       if (element instanceof ColumnSpec column) {
-        addColumn(
-            column, position, elements.stream().anyMatch(each -> !(each instanceof ColumnSpec)));
+        addColumn(column, position);
       } else {
         keys.add(element);
       }
     }
   }
 
-  private void addColumn(
-      ColumnSpec column, Optional<ColumnPosition> position, boolean constrained) {
+  private void addColumn(ColumnSpec column, Optional<ColumnPosition> position) {
     Attributes given = column.attributes();
     if (table().column(column.name()).isPresent()) {
       throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
     }
-    DataType type = collated(column, constrained, schemas);
+
     if (given.autoIncrement() || given.generatedAs().isPresent()) {
-      redefine(column, type);
+      redefine(column);
       position.ifPresent(
           to -> changes.apply(TableChange.updateColumnPosition(path(column.name()), to)));
     } else {
-      addInPlace(column, type, position);
+      addInPlace(column, position);
     }
-    column
-        .properties()
-        .forEach((name, value) -> changes.edit(new SchemaEdit.Property(name, value)));
+    column.edits(schemas.timeZone()).forEach(changes::edit);
     column.rangeCheck().ifPresent(this::addRangeCheck);
   }
 
-  private void redefine(ColumnSpec column, DataType type) {
-    TableDefinition.ColumnDefinition translated = CopyingChanges.column(table(), column, type);
+  private void redefine(ColumnSpec column) {
+    TableDefinition.ColumnDefinition translated = CopyingChanges.column(table(), column);
     changes.redefine(table -> CopyingChanges.withColumn(table, translated));
   }
 
-  private void addInPlace(ColumnSpec column, DataType type, Optional<ColumnPosition> position) {
+  private void addInPlace(ColumnSpec column, Optional<ColumnPosition> position) {
     Attributes given = column.attributes();
     // As in MySQL, existing rows get the type's zero if the column is NOT NULL and has no default.
     Optional<String> initial =
         given.nullable()
             ? given.defaultValue()
             : given.defaultValue().or(() -> Optional.of(zero(column)));
-    changes.apply(
+    changes.addColumn(
+        added -> column.collated(added, inheritedCollation()),
         TableChange.addColumn(
             path(column.name()),
-            type,
+            column.type(),
             given.nullable(),
             given.comment().orElse(null),
             position.orElse(null),
@@ -120,18 +119,18 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     renameColumn(name, wanted.name());
     Column old = keys.column(wanted.name());
     boolean inKey = table().primaryKeyColumns().contains(old);
-    DataType type = collated(wanted, elements.size() > 1 || isConstrained(old), schemas);
+
     if (given.autoIncrement() != table().identityOf(old).isPresent()
         || given.generatedAs().isPresent()
         || old.isComputed()
-        || !isWidening(old, type)
+        || !isWidening(old, wanted)
         || losesFractionalDigits(old, wanted)) {
-      changeByCopy(old, wanted, type);
+      changeByCopy(old, wanted);
     } else {
-      changeInPlace(old, wanted, type);
+      changeInPlace(old, wanted);
     }
     position.ifPresent(to -> changes.apply(TableChange.updateColumnPosition(path(old.name()), to)));
-    wanted.properties().forEach((key, value) -> changes.edit(new SchemaEdit.Property(key, value)));
+    wanted.edits(schemas.timeZone()).forEach(changes::edit);
     elements.stream()
         .skip(1)
         .filter(each -> !(inKey && each instanceof TableElement.PrimaryKeySpec))
@@ -139,25 +138,61 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   }
 
   private boolean losesFractionalDigits(Column old, ColumnSpec wanted) {
-    Integer before = DeclaredType.of(table(), old).timePrecision();
+    Integer before = DeclaredType.of(old).timePrecision();
     return before != null
         && wanted.declared().map(DeclaredType::timePrecision).orElse(before) < before;
   }
 
-  private boolean isWidening(Column old, DataType type) {
+  private String inheritedCollation() {
+    return MysqlCollations.ofTable(table().properties());
+  }
+
+  private Optional<io.arrowraft.table.DataType> storedType(ColumnSpec column) {
+    return SparkTypes.fromSpark(column.type())
+        .map(type -> column.collated(type, inheritedCollation()));
+  }
+
+  /**
+   * Returns whether a change of the type would invalidate keys or the results of stored
+   * expressions.
+   */
+  private boolean invalidatesRows(Column old, io.arrowraft.table.DataType type) {
+    return !old.collation().equals(TextType.collationOf(type))
+        && SchemaStep.dependsOnCollation(table(), old);
+  }
+
+  /** Implements {@code CONVERT TO CHARACTER SET}. */
+  void convertTo(String collation) {
+    for (Column column : table().columns()) {
+      if (column.type().kind() == io.arrowraft.table.DataType.Kind.STRING) {
+        var type =
+            TextType.withCollation(
+                column.declared(), MysqlCollations.named(collation).map(Collation::name));
+        if (invalidatesRows(keys.column(column.name()), type)) {
+          changes.redefine(table -> CopyingChanges.withType(table, column.name(), type));
+        } else {
+          changes.edit(new SchemaEdit.WidenColumn(column.name(), type));
+          changes.edit(new SchemaEdit.SetMySqlType(column.name(), column.mysqlType()));
+        }
+      }
+    }
+  }
+
+  private boolean isWidening(Column old, ColumnSpec wanted) {
     boolean isKeyed =
         TableKey.of(table()).stream().anyMatch(key -> key.columns().contains(old.name()));
     // The encoding of a decimal in a key depends on its precision.
-    return SparkTypes.fromSpark(type)
+    return storedType(wanted)
         .map(
             to ->
                 to.equals(old.declared())
                     || (SchemaStep.isWider(old.declared(), to)
-                        && !(isKeyed && type instanceof DecimalType)))
+                        && !invalidatesRows(old, to)
+                        && !(isKeyed && wanted.type() instanceof DecimalType)))
         .orElse(false);
   }
 
-  private void changeByCopy(Column old, ColumnSpec wanted, DataType type) {
+  private void changeByCopy(Column old, ColumnSpec wanted) {
     rangeCheckOf(old).ifPresent(check -> changes.edit(new SchemaEdit.DropConstraint(check.name())));
     boolean isUsed =
         !constraintsOn(old).isEmpty()
@@ -165,23 +200,23 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
                 .flatMap(each -> each.generator().flatMap(ColumnGenerator::formula).stream())
                 .anyMatch(formula -> uses(formula, old));
     if (isUsed
-        && !SparkTypes.toSpark(old.type())
-            .equals(CharVarcharUtils.replaceCharVarcharWithString(type))) {
+        && !SqlTable.valueTypeOf(old)
+            .equals(CharVarcharUtils.replaceCharVarcharWithString(wanted.type()))) {
       throw SqlError.INVALID_DEFINITION.exception(
           "The type of column %s cannot be changed, because a constraint or a generated column uses it. Drop that first.",
           old.name());
     }
-    redefine(wanted, type);
+    redefine(wanted);
     wanted.rangeCheck().ifPresent(this::addRangeCheck);
   }
 
-  private void changeInPlace(Column old, ColumnSpec wanted, DataType type) {
+  private void changeInPlace(Column old, ColumnSpec wanted) {
     Attributes given = wanted.attributes();
     String[] path = path(old.name());
     if (!given.nullable() && old.nullable()) {
       changes.apply(TableChange.updateColumnNullability(path, false));
     }
-    widen(old, wanted, type);
+    widen(old, wanted);
     if (!given.autoIncrement()) {
       if (given.nullable()
           && table().primaryKeyColumns().stream().noneMatch(key -> key.id() == old.id())) {
@@ -196,21 +231,17 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     return constraintsOn(column).stream().filter(DeclaredType::isRangeCheck).findFirst();
   }
 
-  private void widen(Column old, ColumnSpec wanted, DataType type) {
+  private void widen(Column old, ColumnSpec wanted) {
     Optional<TableConstraint> oldCheck = rangeCheckOf(old);
-    boolean sameType = SparkTypes.fromSpark(type).equals(Optional.of(old.declared()));
-    if (sameType && wanted.declared().equals(Optional.of(DeclaredType.of(table(), old)))) {
+    boolean sameType = storedType(wanted).equals(Optional.of(old.declared()));
+    if (sameType && wanted.declared().equals(Optional.of(DeclaredType.of(old)))) {
       return;
-    }
-    // The new check comes first if it can, so that a violation leaves the old one in place.
-    if (sameType) {
-      wanted.rangeCheck().ifPresent(this::addRangeCheck);
     }
     oldCheck.ifPresent(check -> changes.edit(new SchemaEdit.DropConstraint(check.name())));
     if (!sameType) {
-      changes.apply(TableChange.updateColumnType(path(old.name()), type));
-      wanted.rangeCheck().ifPresent(this::addRangeCheck);
+      changes.edit(new SchemaEdit.WidenColumn(old.name(), storedType(wanted).orElseThrow()));
     }
+    wanted.rangeCheck().ifPresent(this::addRangeCheck);
   }
 
   private void addRangeCheck(CheckSpec check) {
@@ -235,7 +266,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   void setDefault(String name, Function<DataType, Optional<String>> sql) {
     Column column = keys.column(name);
     DefaultValue value =
-        sql.apply(SparkTypes.toSpark(column.type())).map(DefaultValue::new).orElse(null);
+        sql.apply(SqlTable.valueTypeOf(column)).map(DefaultValue::new).orElse(null);
     changes.apply(TableChange.updateColumnDefaultValue(path(column.name()), value));
   }
 
@@ -263,35 +294,9 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     changes.apply(TableChange.deleteColumn(path(column.name()), false));
   }
 
-  /**
-   * Returns the type of a column with its collation. The stores compare bytes, so a column that is
-   * {@code constrained} by a key or a stored expression gets a warning instead.
-   */
-  static DataType collated(ColumnSpec column, boolean constrained, SchemaExecutor schemas) {
-    Optional<String> collation = column.attributes().collation();
-    Optional<String> spark = collation.flatMap(MysqlCollations::sparkCollation);
-    if (spark.isEmpty()
-        || constrained
-        || column.rangeCheck().isPresent()
-        || !(column.type() instanceof StringType)) {
-      collation
-          .flatMap(MySqlTypes::collationWarning)
-          .ifPresent(text -> schemas.warn("Column " + column.name() + ": " + text));
-      return column.type();
-    }
-    return column.type() instanceof VarcharType varying
-        ? VarcharType.apply(varying.length(), spark.get())
-        : StringType.apply(spark.get());
-  }
-
   /** Returns a default in Spark's form. The connector uses only its SQL text. */
   static ColumnDefaultValue sparkDefault(String sql) {
     return new ColumnDefaultValue(sql, new LiteralValue<>(null, DataTypes.NullType));
-  }
-
-  private boolean isConstrained(Column column) {
-    return TableKey.of(table()).stream().anyMatch(key -> key.columns().contains(column.name()))
-        || constraintsOn(column).stream().anyMatch(each -> !DeclaredType.isRangeCheck(each));
   }
 
   private List<TableConstraint> constraintsOn(Column column) {

@@ -2,15 +2,16 @@ package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
-import io.arrowraft.spark.catalog.ddl.ColumnDefaults;
-import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
 import io.arrowraft.spark.options.TableProperty;
+import io.arrowraft.spark.shared.ddl.ColumnDefaults;
+import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
+import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.spark.sql.types.DataType;
 
 /** The changes of a definition that cannot be applied in place, so that the rows must be copied. */
 final class CopyingChanges {
@@ -20,17 +21,7 @@ final class CopyingChanges {
   static TableDefinition withPrimaryKey(TableDefinition table, List<String> key) {
     List<ColumnDefinition> columns =
         table.columns().stream()
-            .map(
-                each ->
-                    ElementNames.contains(key, each.name())
-                        ? new ColumnDefinition(
-                            each.name(),
-                            each.type(),
-                            false,
-                            each.defaultValue(),
-                            each.comment(),
-                            each.generator())
-                        : each)
+            .map(each -> ElementNames.contains(key, each.name()) ? each.required() : each)
             .toList();
     return with(table, columns, key);
   }
@@ -43,6 +34,16 @@ final class CopyingChanges {
       columns.add(column);
     }
     return withPrimaryKey(with(table, columns, table.primaryKey()), table.primaryKey());
+  }
+
+  /** Gives a column another type that has the same values. */
+  static TableDefinition withType(TableDefinition table, String column, DataType type) {
+    return with(
+        table,
+        table.columns().stream()
+            .map(each -> each.name().equals(column) ? each.withType(type) : each)
+            .toList(),
+        table.primaryKey());
   }
 
   private static TableDefinition with(
@@ -58,12 +59,12 @@ final class CopyingChanges {
   }
 
   /** Translates a column whose expression may use the columns of a table. */
-  static ColumnDefinition column(TableSchema table, TableElement.ColumnSpec column, DataType type) {
+  static ColumnDefinition column(TableSchema table, TableElement.ColumnSpec column) {
     var columns =
         Stream.concat(
             Stream.of(ColumnDefaults.columns(table))
                 .filter(each -> !each.name().equalsIgnoreCase(column.name())),
-            Stream.of(NewTable.column(column, type, 1)));
+            Stream.of(NewTable.column(column, 1)));
     List<ColumnDefinition> all =
         CreateTableTranslator.definition(
                 table.tableName(),
@@ -71,6 +72,8 @@ final class CopyingChanges {
                 List.of(),
                 Map.of(TableProperty.PRIMARY_KEY.key(), ""))
             .columns();
-    return all.get(all.size() - 1);
+    ColumnDefinition translated = all.get(all.size() - 1);
+    return translated.withType(
+        column.collated(translated.type(), MysqlCollations.ofTable(table.properties())));
   }
 }

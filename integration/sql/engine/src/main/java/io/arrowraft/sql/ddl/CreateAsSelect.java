@@ -1,8 +1,11 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.table.schema.NameMatching;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.collation.CollationRule;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
@@ -10,7 +13,7 @@ import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
-import io.arrowraft.sql.write.ForeignKeyReferences;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -20,6 +23,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.MetadataBuilder;
 import org.apache.spark.sql.types.StructField;
 
 /** Runs {@code CREATE TABLE ... AS SELECT} atomically. */
@@ -56,14 +60,11 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
     }
     Optional<TableSchema> replaced = schemas.replacedTable(name.get(), mode);
     BoundStatement bound = schemas.plan(query);
-    List<StructField> fields = fieldsOf(((QueryPlan) bound.plan()).columns(), List.of());
+    List<StructField> fields = fieldsOf((QueryPlan) bound.plan(), List.of());
     TableDefinition table = define.apply(name.get(), fields);
-    if (!ForeignKeyReferences.enforcedKeys(table.toSchema(1)).isEmpty()) {
-      throw SqlError.UNSUPPORTED.exception(
-          "CREATE TABLE ... AS SELECT cannot declare a foreign key. Add it with ALTER TABLE.");
-    }
+
     long count =
-        new TableCopy(schemas, schemas.foreignKeys().prepare(table))
+        new TableCopy(schemas, table)
             .run(
                 bound,
                 stage ->
@@ -71,25 +72,31 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
                         replaced.isPresent()
                             ? stage.replace()
                             : stage.create(NameMatching.IGNORE_CASE)));
-    replaced.ifPresent(schemas.foreignKeys()::release);
+
     return new UpdateResult(count, count, 0);
   }
 
-  /** Returns result columns with the lengths of CHAR and VARCHAR, and with other names if given. */
-  static List<StructField> fieldsOf(List<ResultColumn> columns, List<String> names) {
+  /**
+   * Returns result columns with the lengths of CHAR and VARCHAR, with MySQL's collations as
+   * metadata, and with other names if given.
+   */
+  static List<StructField> fieldsOf(QueryPlan query, List<String> names) {
+    List<Optional<String>> collations = CollationRule.ofColumns(query.resolved());
     List<StructField> fields = new ArrayList<>();
-    for (ResultColumn column : columns) {
+    for (ResultColumn column : query.columns()) {
       String name = names.isEmpty() ? column.name() : names.get(fields.size());
       if (fields.stream().anyMatch(other -> other.name().equalsIgnoreCase(name))) {
         throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", name);
       }
-      DataType type =
-          column
-              .source()
-              .flatMap(source -> source.table().column(source.column()))
-              .map(stored -> SparkTypes.declared(stored.declared()))
-              .orElse(column.type());
-      fields.add(DataTypes.createStructField(name, type, true));
+      Optional<Column> source =
+          column.source().flatMap(found -> found.table().column(found.column()));
+      DataType type = source.map(SqlTable::typeOf).orElse(column.type());
+      MetadataBuilder metadata = new MetadataBuilder();
+      collations
+          .get(fields.size())
+          .filter(found -> CollationCalls.isBinaryString(type))
+          .ifPresent(found -> metadata.putString(MysqlCollations.PROPERTY, found));
+      fields.add(DataTypes.createStructField(name, type, true, metadata.build()));
     }
     return fields;
   }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Parses the statements that change schemas. Thread-safe. */
 public final class DdlCommands {
@@ -112,7 +113,10 @@ public final class DdlCommands {
 
   /** Prefers the syntax of the session's dialect, and its error if neither parses the statement. */
   private static SchemaStatement inEitherSyntax(SqlText text) {
-    boolean isMySql = text.dialect() == Dialect.MYSQL;
+    // Spark's parser accepts a foreign key, but as one that is not enforced.
+    boolean isMySql =
+        text.dialect() == Dialect.MYSQL
+            || (has(text, "FOREIGN", "KEY") && !has(text, "NOT", "ENFORCED"));
     try {
       return isMySql ? MySqlStatements.parse(text) : SparkStatements.parse(text);
     } catch (Exception preferred) { // Spark's ParseException is checked, but not declared.
@@ -125,6 +129,11 @@ public final class DdlCommands {
         throw preferred;
       }
     }
+  }
+
+  private static boolean has(SqlText text, String first, String second) {
+    return IntStream.range(0, text.tokens().size())
+        .anyMatch(at -> text.token(at).is(first) && text.token(at + 1).is(second));
   }
 
   private static boolean isSyntaxError(Exception failure) {

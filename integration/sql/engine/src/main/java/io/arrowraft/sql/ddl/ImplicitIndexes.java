@@ -1,6 +1,5 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.client.internal.table.change.SchemaChange;
 import io.arrowraft.sql.metadata.TableKey;
 import io.arrowraft.table.ColumnProperties;
 import io.arrowraft.table.SchemaEdit;
@@ -36,19 +35,6 @@ final class ImplicitIndexes {
         .filter(key -> ElementNames.startsWith(columns, key.columns()))
         .map(TableKey::name)
         .toList();
-  }
-
-  /** Returns the change that reverses {@link #mark}, or empty for any other change. */
-  static Optional<SchemaChange> inverse(SchemaChange change) {
-    return change instanceof SchemaChange.Edit edit
-            && edit.edits().size() == 1
-            && edit.edits().get(0) instanceof SchemaEdit.Property property
-            && property.name().startsWith(ColumnProperties.name(ATTRIBUTE, ""))
-            && property.value().isPresent()
-        ? Optional.of(
-            new SchemaChange.Edit(
-                List.of(new SchemaEdit.Property(property.name(), Optional.empty()))))
-        : Optional.empty();
   }
 
   private static List<TableKey> marked(TableChanges changes) {

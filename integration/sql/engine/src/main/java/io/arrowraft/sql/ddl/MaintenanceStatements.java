@@ -1,7 +1,7 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.spark.catalog.ddl.TableProperties;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.metadata.SessionlessSpark;
@@ -74,7 +74,7 @@ final class MaintenanceStatements {
   static SchemaStatement deletePartitions(String verb, List<String> name, List<Token> clause) {
     return schemas -> {
       TableSchema table = schemas.catalog().existingTable(schemas.resolve(name, Privilege.DROP));
-      schemas.foreignKeys().requireUnreferenced(table, "delete partitions of", List.of());
+
       return onPartitions(schemas, verb, table, SqlText.join(clause));
     };
   }

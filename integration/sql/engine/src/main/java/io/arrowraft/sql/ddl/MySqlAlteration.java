@@ -1,16 +1,19 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.client.internal.table.change.SchemaChange;
+import io.arrowraft.catalog.change.SchemaChange;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.TableKey;
+import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,14 @@ final class MySqlAlteration {
 
   void apply(TableChange change) {
     changes.apply(change);
+  }
+
+  /** Sets the collation that new columns inherit. */
+  void setCollation(String name) {
+    changes.edit(
+        new SchemaEdit.Property(
+            MysqlCollations.PROPERTY,
+            Optional.of(name).filter(given -> !given.equals(MysqlCollations.BINARY))));
   }
 
   /** Adds an index or a constraint. */
@@ -67,20 +78,28 @@ final class MySqlAlteration {
 
   /** Adds an index, and returns its name. */
   private String addIndex(IndexSpec index) {
-    List<String> columns = index.columns().stream().map(name -> column(name).name()).toList();
+    // A part of a unique key may end with the length of its prefix.
+    List<String> columns =
+        index.columns().stream()
+            .map(
+                part ->
+                    table().column(part).isPresent() ? part : part.replaceFirst("\\(\\d+\\)$", ""))
+            .map(name -> column(name).name())
+            .toList();
     List<String> taken = new ArrayList<>(List.of(TableKey.PRIMARY));
     table().indexes().forEach(each -> taken.add(each.name()));
     String name = index.name().orElseGet(() -> ElementNames.unique(columns.get(0), taken));
     if (ElementNames.contains(taken, name)) {
       throw SqlError.DUPLICATE_INDEX.exception("Duplicate key name '%s'", name);
     }
-    changes.add(new SchemaChange.AddIndex(name, index.unique(), columns));
+    changes.add(new SchemaChange.AddIndex(name, index.unique(), index.columns()));
     return name;
   }
 
   private void addForeignKey(ForeignKeySpec given) {
     List<String> columns = given.columns().stream().map(name -> column(name).name()).toList();
-    if (!ForeignKeyDefinitions.isIndexed(table(), columns)) {
+    if (TableKey.of(table()).stream()
+        .noneMatch(key -> ElementNames.startsWith(key.parts(), columns))) {
       String index = addIndex(new IndexSpec(given.name().or(given::indexName), false, columns));
       ImplicitIndexes.mark(changes, index, columns);
     }
@@ -88,8 +107,34 @@ final class MySqlAlteration {
         given
             .name()
             .orElseGet(() -> ElementNames.numbered(table().name() + "_ibfk_", constraintNames()));
+    TableName parent =
+        schemas
+            .catalog()
+            .resolve(
+                given.parent().size() == 1
+                    ? List.of(table().namespace(), given.parent().get(0))
+                    : given.parent());
+    boolean isSelf = parent.toString().equalsIgnoreCase(table().tableName().toString());
+    if (!isSelf) {
+      // The key reveals which rows the parent has.
+      schemas
+          .context()
+          .session()
+          .user()
+          .require(Privilege.SELECT, parent.namespace(), parent.name());
+    }
+    Optional<TableSchema> stored = isSelf ? Optional.of(table()) : schemas.catalog().table(parent);
+    List<String> parentColumns =
+        given.parentColumns().stream()
+            .map(
+                column ->
+                    stored.flatMap(found -> found.column(column)).map(Column::name).orElse(column))
+            .toList();
     changes.add(
-        new SchemaChange.AddConstraint(schemas.foreignKeys().resolve(table(), name, given)));
+        new SchemaChange.AddConstraint(
+            TableConstraint.foreignKey(
+                    name, columns, isSelf ? table().tableName() : parent, parentColumns)
+                .enforced(given.actions().onDelete(), given.actions().onUpdate())));
   }
 
   /** Returns the actions that concern columns. */
@@ -115,7 +160,7 @@ final class MySqlAlteration {
             .filter(each -> each.name().equalsIgnoreCase(from))
             .findFirst()
             .orElseThrow(() -> cannotDrop(from));
-    addIndex(new IndexSpec(Optional.of(to), key.unique(), key.columns()));
+    addIndex(new IndexSpec(Optional.of(to), key.unique(), key.parts()));
     dropIndex(from, false);
   }
 

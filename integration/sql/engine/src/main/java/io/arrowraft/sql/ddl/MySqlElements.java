@@ -29,6 +29,7 @@ import com.alibaba.druid.sql.ast.statement.SQLSelectOrderByItem;
 import com.alibaba.druid.sql.ast.statement.SQLUnique;
 import com.alibaba.druid.sql.dialect.mysql.ast.MysqlForeignKey;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlTableIndex;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
@@ -40,6 +41,7 @@ import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.table.TableConstraint.ReferentialAction;
 import io.arrowraft.table.TableConstraint.ReferentialActions;
+import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -177,13 +179,18 @@ final class MySqlElements {
     Optional<String> collation = optionalText(node.getCollateExpr());
     if (node.getDataType() instanceof SQLCharacterDataType type) {
       characterSet = characterSet.or(() -> Optional.ofNullable(type.getCharSetName()));
-      collation = collation.or(() -> Optional.ofNullable(type.getCollate()));
+      collation =
+          collation.or(
+              () ->
+                  Optional.ofNullable(
+                      type.isHasBinary() ? Collation.UTF8MB4_BIN.sqlName() : type.getCollate()));
     }
     characterSet
         .map(DruidTrees::unquoted)
         .flatMap(MySqlTypes::characterSetWarning)
         .ifPresent(warnings);
-    return collation.map(DruidTrees::unquoted);
+    return MysqlCollations.declared(
+        characterSet.map(DruidTrees::unquoted), collation.map(DruidTrees::unquoted));
   }
 
   private static TableElement inline(String column, SQLColumnConstraint node) {
@@ -249,7 +256,7 @@ final class MySqlElements {
       warnings.accept("The comment of the index is not stored.");
     }
     boolean unique = kind.equals("PRIMARY") || kind.equals("UNIQUE");
-    List<String> columns = node.getColumns().stream().map(part -> keyColumn(part, unique)).toList();
+    List<String> columns = node.getColumns().stream().map(part -> keyColumn(part, kind)).toList();
     return kind.equals("PRIMARY")
         ? new PrimaryKeySpec(columns)
         : new IndexSpec(
@@ -257,16 +264,17 @@ final class MySqlElements {
   }
 
   /** The direction and, unless the key is unique, a prefix length do not affect any result. */
-  private static String keyColumn(SQLSelectOrderByItem part, boolean unique) {
+  private static String keyColumn(SQLSelectOrderByItem part, String kind) {
     requireOnly(part, "expr", "type");
     if (part.getExpr() instanceof SQLIdentifierExpr column) {
       return text(column);
     }
-    if (!unique
+    if (!kind.equals("PRIMARY")
         && part.getExpr() instanceof SQLMethodInvokeExpr prefix
         && prefix.getArguments().size() == 1
-        && prefix.getArguments().get(0) instanceof SQLIntegerExpr) {
-      return DruidTrees.unquoted(prefix.getMethodName());
+        && prefix.getArguments().get(0) instanceof SQLIntegerExpr length) {
+      return DruidTrees.unquoted(prefix.getMethodName())
+          + (kind.equals("UNIQUE") ? "(" + length + ")" : "");
     }
     throw SqlError.UNSUPPORTED.exception(
         "The key part %s is not supported. Use the whole column, or index a generated column.",

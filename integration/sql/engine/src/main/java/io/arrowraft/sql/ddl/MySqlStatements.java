@@ -38,6 +38,7 @@ import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlAlterTableLock;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlAlterTableModifyColumn;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlCreateTableStatement;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlRenameTableStatement;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.TableKey;
@@ -81,6 +82,8 @@ final class MySqlStatements {
   private final List<String> warnings = new ArrayList<>();
   private final MySqlElements elements = new MySqlElements(warnings::add);
   private Optional<String> comment = Optional.empty();
+  private Optional<String> characterSet = Optional.empty();
+  private Optional<String> collation = Optional.empty();
   private Optional<Long> autoIncrement = Optional.empty();
 
   private MySqlStatements() {}
@@ -136,7 +139,12 @@ final class MySqlStatements {
         node.getTableElementList().stream().flatMap(each -> elements.of(each).stream()).toList();
     comment = optionalText(node.getComment());
     node.getTableOptions().forEach(this::option);
-    NewTable table = new NewTable(all, comment, autoIncrement.orElse(1L));
+    NewTable table =
+        new NewTable(
+            all,
+            comment,
+            MysqlCollations.declared(characterSet, collation),
+            autoIncrement.orElse(1L));
     CreateMode mode = node.isIfNotExists() ? CreateMode.IF_NOT_EXISTS : CreateMode.CREATE;
     if (query.isPresent()) {
       return schemas ->
@@ -154,9 +162,10 @@ final class MySqlStatements {
     String name = option.getTarget().toString().toUpperCase(Locale.ROOT);
     SQLExpr value = option.getValue();
     if (name.equals("CHARSET") || name.equals("CHARACTER SET")) {
-      MySqlTypes.characterSetWarning(text(value)).ifPresent(warnings::add);
+      characterSet = Optional.of(text(value));
+      characterSet.flatMap(MySqlTypes::characterSetWarning).ifPresent(warnings::add);
     } else if (name.equals("COLLATE")) {
-      MySqlTypes.collationWarning(text(value)).ifPresent(warnings::add);
+      collation = Optional.of(text(value));
     } else if (name.equals("COMMENT")) {
       comment = Optional.of(text(value));
     } else if (name.equals("AUTO_INCREMENT") && value instanceof SQLIntegerExpr start) {
@@ -184,6 +193,9 @@ final class MySqlStatements {
       throw SqlError.UNSUPPORTED.exception(
           "The next AUTO_INCREMENT value of a table cannot be set. Insert and delete a row with the preceding value instead.");
     }
+    // The columns that the same statement adds or changes inherit the new collation.
+    MysqlCollations.declared(characterSet, collation)
+        .ifPresent(declared -> actions.add(0, table -> table.setCollation(declared)));
     comment.ifPresent(
         text ->
             actions.add(table -> table.apply(TableChange.setProperty(TableSchema.COMMENT, text))));
@@ -191,6 +203,9 @@ final class MySqlStatements {
     SchemaStatement changes = alter(name, actions);
     return SchemaStatement.of(
         schemas -> {
+          if (!newNames.isEmpty()) {
+            schemas.requireRenamable(name, newNames.get(newNames.size() - 1));
+          }
           changes.run(schemas);
           if (!newNames.isEmpty()) {
             schemas.rename(name, newNames.get(newNames.size() - 1));
@@ -244,10 +259,14 @@ final class MySqlStatements {
     }
     if (item instanceof SQLAlterTableConvertCharSet convert) {
       MySqlTypes.characterSetWarning(text(convert.getCharset())).ifPresent(warnings::add);
-      optionalText(convert.getCollate())
-          .flatMap(MySqlTypes::collationWarning)
-          .ifPresent(warnings::add);
-      return table -> {};
+      String converted =
+          MysqlCollations.declared(
+                  optionalText(convert.getCharset()), optionalText(convert.getCollate()))
+              .orElseThrow();
+      return table -> {
+        table.setCollation(converted);
+        table.columns().convertTo(converted);
+      };
     }
     // Changes always run online, and indexes are always maintained.
     boolean hasNoEffect =

@@ -137,19 +137,9 @@ final class MySqlTypes {
 
   /** Returns the warning for a character set, if it is not UTF-8. */
   static Optional<String> characterSetWarning(String name) {
-    return name.toLowerCase(Locale.ROOT).startsWith("utf8")
+    return name.toLowerCase(Locale.ROOT).matches("utf8.*|binary")
         ? Optional.empty()
         : Optional.of(
             "Character set %s is ignored: all strings are stored as utf8mb4.".formatted(name));
-  }
-
-  /** Returns the warning for a collation that cannot be applied, unless it compares bytes. */
-  static Optional<String> collationWarning(String name) {
-    String lower = name.toLowerCase(Locale.ROOT);
-    return lower.endsWith("_bin") || lower.endsWith("binary")
-        ? Optional.empty()
-        : Optional.of(
-            "Collation %s is ignored: strings are compared by their bytes. Only a column that is not part of a key or a constraint can have another collation."
-                .formatted(name));
   }
 }

@@ -1,7 +1,8 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.client.internal.table.schema.NameMatching;
-import io.arrowraft.spark.catalog.ddl.TableProperties;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.session.Privilege;
@@ -42,7 +43,7 @@ final class NamespaceStatements {
           properties.forEach((key, value) -> value.ifPresent(text -> initial.put(key, text)));
           if (InformationSchema.isNamed(name)
               || !schemas.change(
-                  schemas.tables().createNamespace(name, initial, NameMatching.IGNORE_CASE))) {
+                  schemas.tables().namespaces().create(name, initial, NameMatching.IGNORE_CASE))) {
             schemas.report(
                 SqlError.DATABASE_EXISTS.exception(
                     "Can't create database '%s'; database exists", name),
@@ -78,7 +79,7 @@ final class NamespaceStatements {
               existing(schemas, written, Privilege.ALTER)
                   .orElseThrow(() -> SchemaExecutor.unknownNamespace(written));
           warnings.forEach(schemas::warn);
-          schemas.change(schemas.tables().alterNamespace(stored, properties));
+          schemas.change(schemas.tables().namespaces().alter(stored, properties));
         });
   }
 
@@ -103,14 +104,13 @@ final class NamespaceStatements {
 
   private static void drop(SchemaExecutor schemas, String name, boolean cascade) {
     if (!cascade) {
-      schemas.change(schemas.tables().dropNamespace(name));
+      schemas.change(schemas.tables().namespaces().drop(name));
       return;
     }
     List<TableName> names = schemas.catalog().tables(name);
-    List<TableSchema> tables = names.stream().map(schemas.catalog()::existingTable).toList();
-    tables.forEach(table -> schemas.foreignKeys().requireUnreferenced(table, "drop", names));
+
     schemas.change(schemas.tables().dropNamespaceWithTables(name));
-    tables.forEach(schemas.foreignKeys()::release);
+
     names.forEach(table -> schemas.change(schemas.tables().awaitDropped(table)));
   }
 
@@ -122,12 +122,15 @@ final class NamespaceStatements {
   }
 
   private void options() {
+    Optional<String> characterSet = Optional.empty();
+    Optional<String> collation = Optional.empty();
     while (!tokens.atEnd()) {
       tokens.accept("DEFAULT");
       if (tokens.accept("CHARACTER", "SET") || tokens.accept("CHARSET")) {
-        MySqlTypes.characterSetWarning(value()).ifPresent(warnings::add);
+        characterSet = Optional.of(value());
+        characterSet.flatMap(MySqlTypes::characterSetWarning).ifPresent(warnings::add);
       } else if (tokens.accept("COLLATE") || tokens.accept("COLLATION")) {
-        MySqlTypes.collationWarning(value()).ifPresent(warnings::add);
+        collation = Optional.of(value());
       } else if (tokens.accept("COMMENT")) {
         properties.put(TableSchema.COMMENT, Optional.of(value()));
       } else if (tokens.accept("ENCRYPTION")) {
@@ -142,6 +145,8 @@ final class NamespaceStatements {
         properties.putAll(properties(tokens, unset));
       }
     }
+    MysqlCollations.declared(characterSet, collation)
+        .ifPresent(name -> properties.put(MysqlCollations.PROPERTY, Optional.of(name)));
   }
 
   /** Parses a list of properties in parentheses. If they are {@code unset}, they have no values. */

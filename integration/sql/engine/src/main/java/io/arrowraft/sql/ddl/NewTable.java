@@ -1,9 +1,10 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
-import io.arrowraft.spark.catalog.ddl.KeyConstraint;
 import io.arrowraft.spark.options.TableProperty;
+import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
+import io.arrowraft.spark.shared.ddl.KeyConstraint;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
@@ -11,8 +12,6 @@ import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.ddl.TableElement.PrimaryKeySpec;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.Token;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.IdentityColumnSpec;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
@@ -31,21 +29,32 @@ import org.apache.spark.sql.types.StructField;
  * The body of MySQL's {@code CREATE TABLE}. The connector translates the columns and the primary
  * key, and the other elements are added as {@code ALTER TABLE} would add them.
  *
+ * @param collation empty if the table inherits that of its database
  * @param firstId the first value of the {@code AUTO_INCREMENT} column
  */
-record NewTable(List<TableElement> elements, Optional<String> comment, long firstId) {
+record NewTable(
+    List<TableElement> elements,
+    Optional<String> comment,
+    Optional<String> collation,
+    long firstId) {
   /** Returns a copy that also has those columns of a query that it does not declare. */
   NewTable withColumns(List<StructField> fields) {
     List<TableElement> all = new ArrayList<>(elements);
     List<String> declared = all(ColumnSpec.class).stream().map(ColumnSpec::name).toList();
     Optional<String> none = Optional.empty();
-    Attributes plain = new Attributes(true, none, none, false, false, none, none);
-    fields.stream()
-        .filter(field -> !ElementNames.contains(declared, field.name()))
-        .forEach(
-            field ->
-                all.add(new ColumnSpec(field.name(), field.dataType(), Optional.empty(), plain)));
-    return new NewTable(all, comment, firstId);
+    for (StructField field : fields) {
+      if (!ElementNames.contains(declared, field.name())) {
+        Optional<String> own = MysqlCollations.of(field);
+
+        all.add(
+            new ColumnSpec(
+                field.name(),
+                field.dataType(),
+                Optional.empty(),
+                new Attributes(true, none, none, false, false, own, none)));
+      }
+    }
+    return new NewTable(all, comment, collation, firstId);
   }
 
   TableDefinition definition(TableName name, SchemaExecutor schemas) {
@@ -53,25 +62,30 @@ record NewTable(List<TableElement> elements, Optional<String> comment, long firs
     // An AUTO_INCREMENT column does not become the primary key unless it is declared as such.
     properties.put(TableProperty.PRIMARY_KEY.key(), "");
     comment.ifPresent(text -> properties.put(TableSchema.COMMENT, text));
+    String inherited = collation.orElseGet(() -> schemas.catalog().collationOf(name.namespace()));
+    if (!inherited.equals(MysqlCollations.BINARY)) {
+      properties.put(MysqlCollations.PROPERTY, inherited);
+    }
     List<Column> columns = new ArrayList<>();
     for (ColumnSpec column : all(ColumnSpec.class)) {
       if (columns.stream().anyMatch(other -> other.name().equalsIgnoreCase(column.name()))) {
         throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
       }
-      columns.add(
-          column(
-              column,
-              ColumnAlteration.collated(column, isConstrained(column.name()), schemas),
-              firstId));
-      column
-          .properties()
-          .forEach((key, value) -> value.ifPresent(text -> properties.put(key, text)));
+      columns.add(column(column, firstId));
     }
     TableDefinition bare =
         CreateTableTranslator.definition(
             name, columns.toArray(Column[]::new), primaryKey(name), properties);
+    for (int i = 0; i < columns.size(); i++) {
+      TableDefinition.ColumnDefinition column = bare.columns().get(i);
+      bare =
+          CopyingChanges.withType(
+              bare, column.name(), all(ColumnSpec.class).get(i).collated(column.type(), inherited));
+    }
     TableChanges changes = new TableChanges(bare.toSchema(1));
     MySqlAlteration table = new MySqlAlteration(changes, schemas);
+    all(ColumnSpec.class)
+        .forEach(column -> column.edits(schemas.timeZone()).forEach(changes::edit));
     all(ColumnSpec.class).forEach(column -> column.rangeCheck().ifPresent(table::add));
     // Foreign keys come last, so that they use the declared indexes.
     all(IndexSpec.class).forEach(table::add);
@@ -91,7 +105,8 @@ record NewTable(List<TableElement> elements, Optional<String> comment, long firs
         .toList();
   }
 
-  static Column column(ColumnSpec column, DataType type, long firstId) {
+  static Column column(ColumnSpec column, long firstId) {
+    DataType type = column.type();
     Attributes given = column.attributes();
     String comment = given.comment().orElse(null);
     if (given.defaultValue().isPresent()
@@ -113,22 +128,6 @@ record NewTable(List<TableElement> elements, Optional<String> comment, long firs
             comment,
             given.defaultValue().map(ColumnAlteration::sparkDefault).orElse(null),
             null);
-  }
-
-  /** Returns whether a key or a stored expression uses a column. */
-  private boolean isConstrained(String column) {
-    List<String> used = new ArrayList<>();
-    all(PrimaryKeySpec.class).forEach(key -> used.addAll(key.columns()));
-    all(IndexSpec.class).forEach(key -> used.addAll(key.columns()));
-    all(ForeignKeySpec.class).forEach(key -> used.addAll(key.columns()));
-    Stream.concat(
-            all(CheckSpec.class).stream().map(CheckSpec::condition),
-            all(ColumnSpec.class).stream()
-                .flatMap(each -> each.attributes().generatedAs().stream()))
-        .flatMap(sql -> SqlText.parse(sql).tokens().stream())
-        .filter(Token::isName)
-        .forEach(token -> used.add(token.text()));
-    return ElementNames.contains(used, column);
   }
 
   private <T extends TableElement> List<T> all(Class<T> kind) {

@@ -1,10 +1,10 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.client.internal.table.TableRestore;
-import io.arrowraft.client.internal.table.TableRestorePlan;
-import io.arrowraft.client.internal.table.schema.NameMatching;
-import io.arrowraft.client.internal.txn.ClusterTime;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.catalog.stage.TableRestore;
+import io.arrowraft.catalog.stage.TableRestorePlan;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.ClusterTime;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
@@ -15,7 +15,6 @@ import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.write.ForeignKeyReferences;
 import io.arrowraft.table.TableName;
 import java.util.List;
 import java.util.Optional;
@@ -53,18 +52,14 @@ record RestoreTableStatement(List<String> table, String time, Optional<List<Stri
         context
             .engine()
             .client()
-            .await(schemas.tables().restore(source, at, target, NameMatching.IGNORE_CASE))) {
+            .await(
+                schemas.tables().stages().restore(source, at, target, NameMatching.IGNORE_CASE))) {
       TableRestorePlan plan = restore.plan();
       requirePrivileges(context, plan);
       TableName name = plan.restored().tableName();
-      if (!plan.related().isEmpty() && ForeignKeyReferences.areChecked(context)) {
-        throw SqlError.ROW_IS_REFERENCED.exception(
-            "Cannot restore table %s, because foreign keys connect it with %s. Restore it under a new name, or set foreign_key_checks = 0 and restore all these tables to the same timestamp.",
-            name, plan.related());
-      }
-      schemas.foreignKeys().prepareRestored(plan.restored());
+
       long rows = schemas.change(restore.run());
-      plan.replaced().ifPresent(schemas.foreignKeys()::release);
+
       return QueryResult.of(
           List.of(
               ResultColumn.of("table_name", DataTypes.StringType),

@@ -1,19 +1,16 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.catalog.Tables;
+import io.arrowraft.catalog.change.SchemaChange;
+import io.arrowraft.catalog.change.SchemaChangeException;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.table.Tables;
-import io.arrowraft.client.internal.table.change.SchemaChange;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.NameMatching;
-import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
-import io.arrowraft.spark.catalog.ddl.StoredConstraint;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.CatalogReader;
 import io.arrowraft.sql.metadata.InformationSchema;
-import io.arrowraft.sql.metadata.SessionlessSpark;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.SqlPlanner;
@@ -24,42 +21,37 @@ import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.write.ForeignKeyReferences;
-import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.change.SchemaStep;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.connector.catalog.Table;
-import org.apache.spark.sql.connector.catalog.TableInfo;
-import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import org.apache.spark.sql.internal.SQLConf;
 
 /**
- * Runs the table operations of one statement, whichever syntax it has: resolves names, checks
- * privileges, and keeps foreign keys consistent.
+ * Runs the table operations of one statement, whichever syntax it has: resolves names and checks
+ * privileges.
  */
 final class SchemaExecutor {
   private final StatementContext context;
   private final SqlPlanner planner;
   private final QueryRouter queries;
-  private final ForeignKeyDefinitions foreignKeys;
   private CatalogReader catalog;
 
   SchemaExecutor(StatementContext context, SqlPlanner planner, QueryRouter queries) {
     this.context = context;
     this.planner = planner;
     this.queries = queries;
-    this.foreignKeys = new ForeignKeyDefinitions(this);
   }
 
   StatementContext context() {
@@ -67,11 +59,15 @@ final class SchemaExecutor {
   }
 
   Tables tables() {
-    return context.engine().client().tables();
+    return context
+        .engine()
+        .client()
+        .tables()
+        .checkingForeignKeys(context.session().checksForeignKeys());
   }
 
-  ForeignKeyDefinitions foreignKeys() {
-    return foreignKeys;
+  ZoneId timeZone() {
+    return context.session().timeZone();
   }
 
   /** Returns the catalog, as of some time after the last {@link #change}. */
@@ -186,12 +182,9 @@ final class SchemaExecutor {
     newName(parts, mode)
         .map(define)
         .ifPresent(
-            given -> {
-              Optional<TableSchema> replaced = replacedTable(given.name(), mode);
-              TableDefinition table = foreignKeys.prepare(given);
-              if (replaced.isPresent()) {
-                await(change(tables().replaceTable(table)));
-                foreignKeys.release(replaced.get());
+            table -> {
+              if (replacedTable(table.name(), mode).isPresent()) {
+                submit(table.name(), new SchemaChange.Replace(table.toSchema(1)));
               } else if (!change(tables().createTableIfAbsent(table, NameMatching.IGNORE_CASE))) {
                 reportExisting(table.name(), mode);
               }
@@ -201,31 +194,14 @@ final class SchemaExecutor {
   /** Creates an empty copy of a table. As in MySQL, it has no enforced foreign keys. */
   void createLike(List<String> parts, CreateMode mode, List<String> sourceParts) {
     TableSchema source = catalog().existingTable(resolve(sourceParts, Privilege.SELECT));
-    Table table = SessionlessSpark.resolved(context, source).table();
-    List<String> omitted =
-        ForeignKeyReferences.enforcedKeys(source).stream().map(TableConstraint::name).toList();
-    TableInfo info =
-        new TableInfo.Builder()
-            .withColumns(table.columns())
-            .withPartitions(table.partitioning())
-            .withConstraints(
-                Stream.of(table.constraints())
-                    .filter(
-                        each ->
-                            !(each instanceof StoredConstraint && omitted.contains(each.name())))
-                    .toArray(Constraint[]::new))
-            .build();
-    create(parts, mode, name -> CreateTableTranslator.definition(name, info, table.properties()));
+    create(parts, mode, name -> TableChanges.definitionOf(SchemaStep.settled(source, 1, name)));
   }
 
-  /** Returns the table that a statement replaces, if any, and checks that it can be replaced. */
+  /** Returns the table that a statement replaces, if any. */
   Optional<TableSchema> replacedTable(TableName name, CreateMode mode) {
-    Optional<TableSchema> table =
-        mode == CreateMode.REPLACE
-            ? Optional.of(catalog().existingTable(name))
-            : catalog().table(name).filter(existing -> mode.replaces());
-    table.ifPresent(old -> foreignKeys.requireUnreferenced(old, "replace", List.of()));
-    return table;
+    return mode == CreateMode.REPLACE
+        ? Optional.of(catalog().existingTable(name))
+        : catalog().table(name).filter(existing -> mode.replaces());
   }
 
   void alter(List<String> parts, Consumer<TableChanges> actions) {
@@ -233,63 +209,23 @@ final class SchemaExecutor {
     TableChanges changes = new TableChanges(before);
     actions.accept(changes);
     requireSameMeaning(Optional.of(before), changes.schema());
-    foreignKeys.prepare(before, changes);
+
     if (changes.requiresCopy()) {
       TableCopy.rebuild(this, before, changes);
     } else {
-      applyInPlace(before, changes);
-    }
-    foreignKeys.complete(before, changes);
-  }
-
-  /** If a change fails, what was added directly before it is removed again. */
-  private void applyInPlace(TableSchema before, TableChanges changes) {
-    Deque<SchemaChange> undo = new ArrayDeque<>();
-    try {
-      for (SchemaChange change : changes.list()) {
-        submit(before.tableName(), change);
-        TableChanges.inverse(change).ifPresentOrElse(undo::push, undo::clear);
-      }
-      foreignKeys.validateRows(changes, undo);
-    } catch (RuntimeException failure) {
-      revert(before.tableName(), undo, failure);
-      throw failure;
+      changes.list().forEach(change -> submit(before.tableName(), change));
     }
   }
 
-  /** Does not use the statement to wait, because the failure may be its cancellation. */
-  private void revert(TableName table, Deque<SchemaChange> undo, RuntimeException failure) {
-    try {
-      for (SchemaChange change : undo) {
-        context
-            .engine()
-            .client()
-            .await(tables().changes().submit(table, change).thenCompose(SchemaJob::done));
-      }
-    } catch (RuntimeException secondary) {
-      failure.addSuppressed(secondary);
-      warn(
-          "The failed statement was partly applied to table %s: %s"
-              .formatted(table, secondary.getMessage()));
-    }
-  }
-
-  /** Applies one change, and waits until all clients use the new schema. */
+  /** Applies a change, and waits until all clients use the new schema. */
   void submit(TableName table, SchemaChange change) {
     try {
       await(change(tables().changes().submit(table, change)));
     } catch (InvalidRequestException rejected) {
-      if (rejected.code() != ErrorCode.SCHEMA_CHANGE_FAILED) {
-        throw rejected;
+      if (rejected.getCause() instanceof SchemaChangeException reason && reason.namesRows()) {
+        context.redaction().onRowsOf(table);
       }
-      context.redaction().onRowsOf(table);
-      SqlError error =
-          change instanceof SchemaChange.AddIndex add && add.unique()
-              ? SqlError.DUPLICATE_KEY
-              : change instanceof SchemaChange.AddConstraint
-                  ? SqlError.CHECK_VIOLATED
-                  : change instanceof SchemaChange.SetNotNull ? SqlError.NULL_NOT_ALLOWED : null;
-      throw error == null ? rejected : new SqlException(error, rejected.getMessage(), rejected);
+      throw rejected;
     }
   }
 
@@ -300,26 +236,22 @@ final class SchemaExecutor {
 
   /** Drops tables. If one of them cannot be dropped, none is. */
   void drop(List<List<String>> names, boolean ifExists) {
-    Map<TableName, TableSchema> dropped = new LinkedHashMap<>();
+    Set<TableName> dropped = new LinkedHashSet<>();
     for (List<String> parts : names) {
       TableName name = resolve(parts, Privilege.DROP);
       if (catalog().table(name).isPresent() || (!ifExists && catalog().view(name).isPresent())) {
-        dropped.put(name, catalog().existingTable(name));
+        dropped.add(catalog().existingTable(name).tableName());
       } else {
         report(SqlError.CANNOT_DROP_TABLE.exception("Unknown table '%s'", name), ifExists);
       }
     }
-    dropped
-        .values()
-        .forEach(table -> foreignKeys.requireUnreferenced(table, "drop", dropped.keySet()));
-    dropped.keySet().forEach(name -> change(tables().dropTable(name.toString())));
-    dropped.values().forEach(foreignKeys::release);
-    dropped.keySet().forEach(name -> change(tables().awaitDropped(name)));
+    change(tables().dropTables(List.copyOf(dropped)));
+    dropped.forEach(name -> change(tables().awaitDropped(name)));
   }
 
   void truncate(List<String> parts) {
     TableSchema table = catalog().existingTable(resolve(parts, Privilege.DROP));
-    foreignKeys.requireUnreferenced(table, "truncate", List.of());
+
     submit(table.tableName(), new SchemaChange.Truncate());
   }
 
@@ -341,15 +273,25 @@ final class SchemaExecutor {
 
   /** Renames a table or a view, and returns the action that reverts this. */
   Runnable rename(List<String> fromParts, List<String> toParts) {
+    TableName to = requireRenamable(fromParts, toParts);
+    TableName from = resolve(fromParts, Privilege.ALTER);
+    move(from, to);
+    return () -> move(to, from);
+  }
+
+  /** Returns the new name, or fails if {@link #rename} would. */
+  TableName requireRenamable(List<String> fromParts, List<String> toParts) {
     // The new name may have other grants, so the user must be able to read the rows already.
     TableName from = resolve(fromParts, Privilege.ALTER, Privilege.DROP, Privilege.SELECT);
     TableName existing = resolve(toParts, Privilege.CREATE);
-    TableName to = new TableName(existing.namespace(), toParts.get(toParts.size() - 1));
-    if (catalog().namespace(to.namespace()).isEmpty()) {
-      throw unknownNamespace(to.namespace());
+    if (catalog().namespace(existing.namespace()).isEmpty()) {
+      throw unknownNamespace(existing.namespace());
     }
-    move(from, to);
-    return () -> move(to, from);
+    if (!existing.equals(from)
+        && (catalog().table(existing).isPresent() || catalog().view(existing).isPresent())) {
+      reportExisting(existing, CreateMode.CREATE);
+    }
+    return new TableName(existing.namespace(), toParts.get(toParts.size() - 1));
   }
 
   private void move(TableName from, TableName to) {
@@ -358,15 +300,12 @@ final class SchemaExecutor {
     } else {
       TableSchema table = catalog().existingTable(from);
       if (!from.equals(to)) {
-        foreignKeys.rename(
-            table,
-            to,
-            () ->
-                await(
-                    change(
-                        tables()
-                            .renameTable(
-                                from.toString(), to.toString(), NameMatching.IGNORE_CASE))));
+        await(
+            change(
+                tables()
+                    .alter()
+                    .renameTable(
+                        table.tableName().toString(), to.toString(), NameMatching.IGNORE_CASE)));
       }
     }
   }

@@ -2,10 +2,12 @@ package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
-import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
-import io.arrowraft.spark.catalog.ddl.IndexedTable;
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
+import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
+import io.arrowraft.spark.shared.ddl.IndexedTable;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -16,6 +18,7 @@ import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.TokenCursor;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +62,7 @@ import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import org.apache.spark.sql.connector.catalog.index.SupportsIndex;
 import org.apache.spark.sql.connector.expressions.Transform;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -203,10 +207,26 @@ final class SparkStatements {
                 (target, fields) -> definition(target, withColumns(fields, spec), schemas));
   }
 
+  private static StructField withSparkCollation(StructField field) {
+    return MysqlCollations.of(field)
+        .flatMap(MysqlCollations::named)
+        .map(
+            collation ->
+                TextType.withCollation(
+                    SparkTypes.fromSpark(field.dataType()).orElseThrow(),
+                    Optional.of(collation.name())))
+        .map(
+            type ->
+                DataTypes.createStructField(
+                    field.name(), SparkTypes.declared(type), field.nullable()))
+        .orElse(field);
+  }
+
   private LogicalPlan withColumns(List<StructField> fields, UnresolvedTableSpec spec) {
     V2CreateTablePlan create = (V2CreateTablePlan) parsed;
     List<ColumnDefinition> columns =
         fields.stream()
+            .map(SparkStatements::withSparkCollation)
             .map(field -> ColumnDefinition.fromV1Column(field, new LimitedParser()))
             .toList();
     return new CreateTable(create.name(), Trees.seq(columns), create.partitioning(), spec, false);
@@ -280,7 +300,7 @@ final class SparkStatements {
                         node instanceof CheckConstraint
                             ? node.mapChildren(condition -> Literal.TrueLiteral())
                             : node));
-    LogicalPlan plan = new ConstraintDdlRule().apply(analyzer.execute(prepared));
+    LogicalPlan plan = ConnectorRules.afterDdlAnalysis(analyzer.execute(prepared));
     analyzer.checkAnalysis(plan);
     return plan;
   }

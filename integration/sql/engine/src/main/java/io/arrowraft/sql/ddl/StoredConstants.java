@@ -1,6 +1,6 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.plan.CatalystSetup;

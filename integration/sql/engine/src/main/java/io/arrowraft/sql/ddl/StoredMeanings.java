@@ -1,6 +1,6 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.DataType;

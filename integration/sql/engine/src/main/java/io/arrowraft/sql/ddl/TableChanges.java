@@ -1,24 +1,23 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
-import io.arrowraft.client.internal.table.change.SchemaChange;
-import io.arrowraft.spark.catalog.ddl.AlterTableTranslator;
+import io.arrowraft.spark.shared.ddl.AlterTableTranslator;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.TableKey;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
-import io.arrowraft.table.ConstraintSteps;
 import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.SchemaEdit;
-import io.arrowraft.table.SchemaException;
-import io.arrowraft.table.SchemaState;
-import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.ValueException;
+import io.arrowraft.table.change.OnlineAlteration;
+import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,12 @@ import org.apache.spark.sql.connector.catalog.TableChange;
  * an invalid statement is rejected before it changes anything.
  */
 final class TableChanges {
-  private final List<SchemaChange> changes = new ArrayList<>();
+  private final List<SchemaChange.Action> changes = new ArrayList<>();
+
+  /** The changes that must have completed before the others begin. */
+  private final List<SchemaChange> preparations = new ArrayList<>();
+
+  private final TableSchema original;
   private TableSchema schema;
 
   /** The original name of each column that the statement did not add, by its current id. */
@@ -42,21 +46,22 @@ final class TableChanges {
   private boolean requiresCopy;
 
   TableChanges(TableSchema schema) {
+    this.original = schema;
     this.schema = schema;
     schema.columns().forEach(column -> originalNames.put(column.id(), column.name()));
   }
 
   /** Returns the name that a column has after the changes, or empty if they drop it. */
-  Optional<String> newNameOf(String original) {
+  Optional<String> newNameOf(String former) {
     return schema.columns().stream()
-        .filter(column -> original.equalsIgnoreCase(originalNames.get(column.id())))
+        .filter(column -> former.equalsIgnoreCase(originalNames.get(column.id())))
         .map(Column::name)
         .findFirst();
   }
 
   /** Returns whether the table must be copied to {@link #schema}, instead of applying the list. */
   boolean requiresCopy() {
-    return requiresCopy;
+    return requiresCopy || SchemaStep.reinterpretedColumn(original, schema).isPresent();
   }
 
   /** Adds a change that requires a copy. It must not rename columns. */
@@ -83,14 +88,7 @@ final class TableChanges {
               .generator()
               .map(given -> given.map(binder::unbind))
               .or(() -> table.identityOf(column).filter(identity -> !isRandom));
-      columns.add(
-          new TableDefinition.ColumnDefinition(
-              column.name(),
-              column.declared(),
-              column.nullable(),
-              column.defaultValue(),
-              column.comment(),
-              generator));
+      columns.add(TableDefinition.ColumnDefinition.of(column.withGenerator(generator)));
     }
     return new TableDefinition(
         table.tableName(),
@@ -98,7 +96,7 @@ final class TableChanges {
         table.primaryKeyColumns().stream().map(Column::name).toList(),
         TableKey.of(table).stream()
             .filter(key -> !key.isPrimary())
-            .map(key -> new IndexDefinition(key.name(), key.unique(), key.columns()))
+            .map(key -> new IndexDefinition(key.name(), key.unique(), key.parts()))
             .toList(),
         isRandom ? table.autoId() : AutoId.NONE,
         table.properties(),
@@ -112,74 +110,61 @@ final class TableChanges {
     return schema;
   }
 
+  /** Returns the jobs to run. The last one has all actions that can fail. */
   List<SchemaChange> list() {
-    return List.copyOf(changes);
+    return Stream.concat(
+            preparations.stream(),
+            changes.isEmpty() ? Stream.empty() : Stream.of(new SchemaChange.Alter(changes)))
+        .toList();
   }
 
   /** Adds changes in Spark's form, which the connector translates. */
   void apply(TableChange... given) {
-    AlterTableTranslator.of(schema, given).forEach(this::add);
+    List<SchemaChange.Alter> translated = AlterTableTranslator.of(schema, given);
+    if (translated.size() > 1) {
+      preparations.add(translated.get(0));
+      schema = OnlineAlteration.retired(translated.get(0).applyTo(schema));
+    }
+    translated.stream()
+        .skip(translated.size() > 1 ? 1 : 0)
+        .flatMap(last -> last.actions().stream())
+        .forEach(this::add);
+  }
+
+  /** Adds a column in Spark's form, and completes it with what that form cannot express. */
+  void addColumn(UnaryOperator<Column> completion, TableChange given) {
+    for (SchemaChange.Alter translated : AlterTableTranslator.of(schema, given)) {
+      for (SchemaChange.Action action : translated.actions()) {
+        add(
+            action instanceof SchemaChange.AddColumns added
+                ? new SchemaChange.AddColumns(added.columns().stream().map(completion).toList())
+                : action);
+      }
+    }
   }
 
   /** Adds an edit, unless it has no effect. */
   void edit(SchemaEdit edit) {
-    if (!SchemaStep.hasSameStructure(schema, SchemaStep.edited(schema, List.of(edit)))) {
-      add(new SchemaChange.Edit(List.of(edit)));
+    SchemaChange.Edit change = new SchemaChange.Edit(List.of(edit));
+    if (!SchemaStep.hasSameStructure(schema, after(change))) {
+      add(change);
     }
   }
 
-  void add(SchemaChange change) {
+  void add(SchemaChange.Action change) {
+    schema = after(change);
+    changes.add(change);
+  }
+
+  private TableSchema after(SchemaChange.Action change) {
     try {
-      schema = after(change);
+      return OnlineAlteration.retired(change.applyTo(schema));
     } catch (SchemaException | ValueException invalid) {
       throw new SqlException(SqlError.INVALID_DEFINITION, invalid.getMessage(), invalid);
     }
-    int last = changes.size() - 1;
-    // Consecutive edits become one change, which is atomic and waits for other clients only once.
-    if (change instanceof SchemaChange.Edit next
-        && last >= 0
-        && changes.get(last) instanceof SchemaChange.Edit previous) {
-      changes.set(
-          last,
-          new SchemaChange.Edit(
-              Stream.concat(previous.edits().stream(), next.edits().stream()).toList()));
-    } else {
-      changes.add(change);
-    }
   }
 
-  private TableSchema after(SchemaChange change) {
-    if (change instanceof SchemaChange.AddIndex add) {
-      TableSchema added = SchemaStep.addIndex(schema, add.name(), add.unique(), add.columns());
-      return SchemaStep.index(added, added.evolution().lastIndexId(), SchemaState.PUBLIC);
-    }
-    if (change instanceof SchemaChange.DropIndex drop) {
-      return SchemaStep.index(
-          schema, schema.index(drop.name()).orElseThrow().id(), SchemaState.ABSENT);
-    }
-    if (change instanceof SchemaChange.AddColumns add) {
-      List<String> names = add.columns().stream().map(Column::name).toList();
-      return SchemaStep.columns(
-          SchemaStep.addColumns(schema, add.columns()), names, SchemaState.PUBLIC);
-    }
-    if (change instanceof SchemaChange.DropColumns drop) {
-      SchemaStep.requireDroppable(schema, drop.names());
-      return SchemaStep.columns(schema, drop.names(), SchemaState.ABSENT);
-    }
-    if (change instanceof SchemaChange.AddConstraint add) {
-      TableSchema added = ConstraintSteps.add(schema, add.constraint());
-      return ConstraintSteps.validating(added).isPresent()
-          ? ConstraintSteps.validated(added)
-          : added;
-    }
-    if (change instanceof SchemaChange.SetNotNull required) {
-      TableSchema added = ConstraintSteps.add(schema, ConstraintSteps.notNull(required.column()));
-      return ConstraintSteps.validatedNotNull(added, required.column());
-    }
-    return SchemaStep.widened(SchemaStep.edited(schema, ((SchemaChange.Edit) change).edits()));
-  }
-
-  /** Returns a definition that also has the added indexes, constraints and properties. */
+  /** Returns a definition that also has the added indexes, constraints, properties and clauses. */
   TableDefinition addedTo(TableDefinition table) {
     List<IndexDefinition> indexes = new ArrayList<>(table.indexes());
     List<TableConstraint> constraints = new ArrayList<>(table.constraints());
@@ -192,29 +177,21 @@ final class TableChanges {
     }
     return new TableDefinition(
         table.name(),
-        table.columns(),
+        table.columns().stream()
+            .map(
+                given -> {
+                  Column edited = schema.column(given.name()).orElseThrow();
+                  return TableDefinition.ColumnDefinition.of(
+                      given
+                          .toColumn(1)
+                          .withOnUpdate(edited.onUpdate())
+                          .withMysqlType(edited.mysqlType()));
+                })
+            .toList(),
         table.primaryKey(),
         indexes,
         table.autoId(),
         schema.properties(),
         constraints);
-  }
-
-  /** Returns the change that reverses one that adds something, or empty for any other change. */
-  static Optional<SchemaChange> inverse(SchemaChange change) {
-    if (change instanceof SchemaChange.AddIndex add) {
-      return Optional.of(new SchemaChange.DropIndex(add.name()));
-    }
-    if (change instanceof SchemaChange.AddColumns add) {
-      return Optional.of(
-          new SchemaChange.DropColumns(add.columns().stream().map(Column::name).toList()));
-    }
-    if (change instanceof SchemaChange.AddConstraint add) {
-      return Optional.of(
-          new SchemaChange.Edit(List.of(new SchemaEdit.DropConstraint(add.constraint().name()))));
-    }
-    return change instanceof SchemaChange.SetNotNull required
-        ? Optional.of(new SchemaChange.Edit(List.of(new SchemaEdit.DropNotNull(required.column()))))
-        : ImplicitIndexes.inverse(change);
   }
 }

@@ -1,11 +1,11 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.catalog.stage.StageWriter;
+import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.table.StageWriter;
-import io.arrowraft.client.internal.table.TableStage;
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.DeclaredType;
@@ -42,7 +42,8 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
    */
   long run(BoundStatement query, Consumer<TableStage> publish) {
     // A cancelled wait would abandon a stage, which holds back garbage collection until released.
-    TableStage stage = schemas.context().engine().client().await(schemas.tables().stage(table));
+    TableStage stage =
+        schemas.context().engine().client().await(schemas.tables().stages().stage(table));
     try (RowStream rows = schemas.execute(query)) {
       long count = write(rows, ((QueryPlan) query.plan()).columns(), stage);
       publish.accept(stage);
@@ -90,7 +91,7 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
     StatementContext context = schemas.context();
     // One run is buffered while the previous one is being sent.
     context.reserve(2 * BUFFER_BYTES);
-    StageWriter writer = schemas.tables().stageWriter(stage.state(), BUFFER_BYTES);
+    StageWriter writer = schemas.tables().stages().stageWriter(stage.state(), BUFFER_BYTES);
     List<Function<InternalRow, Object>> values =
         stage.schema().columns().stream()
             .map(column -> valueOf(stage.schema(), column, given))
@@ -120,7 +121,7 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
                     source
                         .table()
                         .column(source.column())
-                        .map(column -> DeclaredType.of(source.table(), column).timePrecision()))
+                        .map(column -> DeclaredType.of(column).timePrecision()))
             .orElse(TimeType.MICROS_PRECISION());
     return digits != null && digits < available
         ? DialectRules.assignTime(input, type, digits)
@@ -129,11 +130,11 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table) {
 
   private static Function<InternalRow, Object> valueOf(
       TableSchema table, Column column, List<ResultColumn> given) {
-    DataType type = SparkTypes.toSpark(column.type());
+    DataType type = SqlTable.valueTypeOf(column);
     for (int i = 0; i < given.size(); i++) {
       if (given.get(i).name().equalsIgnoreCase(column.name())) {
         Expression value =
-            converted(i, given.get(i), type, DeclaredType.of(table, column).timePrecision())
+            converted(i, given.get(i), type, DeclaredType.of(column).timePrecision())
                 .transformDown(
                     Trees.everywhere(
                         node ->

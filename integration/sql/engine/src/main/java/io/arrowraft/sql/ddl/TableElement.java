@@ -1,13 +1,18 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.sql.metadata.ColumnDescription;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.metadata.DeclaredType;
-import io.arrowraft.table.ColumnProperties;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.OnUpdate;
+import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TextType;
+import io.arrowraft.table.collation.Collation;
+import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.spark.sql.types.DataType;
 
 /**
@@ -23,16 +28,31 @@ sealed interface TableElement {
   record ColumnSpec(
       String name, DataType type, Optional<DeclaredType> declared, Attributes attributes)
       implements TableElement {
-    /** Returns the column properties, with an empty value for those that it must not have. */
-    Map<String, Optional<String>> properties() {
-      Map<String, Optional<String>> properties = new TreeMap<>();
-      properties.put(
-          ColumnProperties.name(DeclaredType.ATTRIBUTE, name),
-          declared.filter(own -> !own.equals(DeclaredType.closestTo(type))).map(DeclaredType::sql));
-      properties.put(
-          ColumnProperties.name(ColumnDescription.ON_UPDATE, name),
-          Optional.of("CURRENT_TIMESTAMP").filter(value -> attributes.updatesTime()));
-      return properties;
+    /** Returns the edits that give the column what Spark's column definitions cannot express. */
+    List<SchemaEdit> edits(ZoneId zone) {
+      DeclaredType closest = DeclaredType.closestTo(type);
+      int digits = Objects.requireNonNullElse(declared.orElse(closest).timePrecision(), 0);
+      return List.of(
+          new SchemaEdit.SetMySqlType(
+              name, declared.filter(own -> !own.equals(closest)).map(DeclaredType::stored)),
+          new SchemaEdit.SetOnUpdate(
+              name,
+              Optional.of(new OnUpdate(digits, zone)).filter(clause -> attributes.updatesTime())));
+    }
+
+    /** Gives the translated type of this column its own collation, or that of its table. */
+    io.arrowraft.table.DataType collated(io.arrowraft.table.DataType translated, String ofTable) {
+      if (!CollationCalls.isBinaryString(type)) {
+        return translated;
+      }
+      return TextType.withCollation(
+          translated,
+          MysqlCollations.named(attributes.collation().orElse(ofTable)).map(Collation::name));
+    }
+
+    /** Like {@link #collated(io.arrowraft.table.DataType, String)}, for a whole column. */
+    Column collated(Column translated, String ofTable) {
+      return translated.withType(collated(translated.declared(), ofTable), translated.nullable());
     }
 
     Optional<CheckSpec> rangeCheck() {

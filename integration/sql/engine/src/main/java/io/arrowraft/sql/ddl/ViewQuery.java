@@ -1,7 +1,7 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.ExpressionLimits;
 import io.arrowraft.sql.limit.LimitedParser;
@@ -9,7 +9,6 @@ import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.plan.QueryPlan;
-import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
@@ -44,10 +43,10 @@ import org.apache.spark.sql.types.TimestampType;
  * SQL of their resolved expressions, so that {@code length(s)} becomes {@code octet_length(s)}. If
  * the plans still differ, the query is rejected.
  *
- * @param columns the result columns in the session's dialect
+ * @param plan the query in the session's dialect
  * @param sparkNames the names that Spark gives to the same columns
  */
-record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames) {
+record ViewQuery(String sql, QueryPlan plan, List<String> sparkNames) {
   /** The functions that the planner provides in both dialects, but that Spark does not have. */
   private static final Set<String> SERVER_FUNCTIONS =
       Set.of("DATABASE", "SCHEMA", "SYSTEM_USER", "CONNECTION_ID", "LAST_INSERT_ID");
@@ -66,10 +65,10 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
 
   static ViewQuery of(SchemaExecutor schemas, TableName view, SqlText query) {
     QueryPlan plan = schemas.planAsWritten(query);
-    requireReadableBySpark(view, query, plan.analyzed());
+    requireReadableBySpark(view, query, plan.resolved());
     if (query.dialect() == Dialect.SPARK) {
       new LimitedParser().parseQuery(query.source());
-      return new ViewQuery(query.source(), plan.columns(), names(plan));
+      return new ViewQuery(query.source(), plan, names(plan));
     }
     return equivalent(schemas, plan, withSparkLiterals(query))
         .or(() -> equivalent(schemas, plan, withResolvedExpressions(query, plan, false)))
@@ -94,12 +93,12 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
       schemas.context().checkCancelled();
       return Optional.empty();
     }
-    return Optional.of(new ViewQuery(sql, plan.columns(), names(spark)))
+    return Optional.of(new ViewQuery(sql, plan, names(spark)))
         .filter(same -> spark.optimized().sameResult(plan.optimized()));
   }
 
   private static List<String> names(QueryPlan plan) {
-    return Trees.list(plan.analyzed().output()).stream().map(Attribute::name).toList();
+    return Trees.list(plan.resolved().output()).stream().map(Attribute::name).toList();
   }
 
   private static void requireReadableBySpark(TableName view, SqlText query, LogicalPlan plan) {
@@ -151,9 +150,9 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     }
     String start =
         (parenthesized ? "(SELECT " : "SELECT ") + (tokens.accept("DISTINCT") ? "DISTINCT " : "");
-    List<LogicalPlan> nodes = Trees.nodes(plan.analyzed(), LogicalPlan.class);
+    List<LogicalPlan> nodes = Trees.nodes(plan.resolved(), LogicalPlan.class);
     StringJoiner columns = new StringJoiner(", ");
-    for (Attribute column : Trees.list(plan.analyzed().output())) {
+    for (Attribute column : Trees.list(plan.resolved().output())) {
       Expression value =
           nodes.stream()
               .flatMap(node -> Trees.list(node.expressions()).stream())
@@ -183,7 +182,7 @@ record ViewQuery(String sql, List<ResultColumn> columns, List<String> sparkNames
     if (grouping && tokens.accept("GROUP")) {
       tokens.until("HAVING", "WINDOW", "ORDER", "LIMIT");
       from +=
-          Trees.nodes(plan.analyzed(), Aggregate.class).stream()
+          Trees.nodes(plan.resolved(), Aggregate.class).stream()
               .limit(1)
               .flatMap(node -> Trees.list(node.groupingExpressions()).stream())
               .map(ViewQuery::sql)

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.ddl;
 
-import io.arrowraft.client.internal.table.ViewDefinition;
-import io.arrowraft.client.internal.table.schema.NameMatching;
+import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.ResultColumn;
@@ -165,13 +165,13 @@ final class ViewStatements {
       Map<String, String> oldProperties,
       Optional<String> oldMode) {
     ViewQuery translated = ViewQuery.of(schemas, name, query);
-    List<ResultColumn> columns = translated.columns();
+    List<ResultColumn> columns = translated.plan().columns();
     if (!columnNames.isEmpty() && columnNames.size() != columns.size()) {
       throw SqlError.COLUMN_COUNT_MISMATCH.exception(
           "View %s lists %d columns, but its query returns %d.",
           name, columnNames.size(), columns.size());
     }
-    List<StructField> fields = CreateAsSelect.fieldsOf(columns, columnNames);
+    List<StructField> fields = CreateAsSelect.fieldsOf(translated.plan(), columnNames);
     for (int i = 0; i < columnComments.size(); i++) {
       fields.set(i, columnComments.get(i).map(fields.get(i)::withComment).orElse(fields.get(i)));
     }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.sql.dialect.Conversions.convert;
 import static io.arrowraft.sql.dialect.Terms.deferred;
 import static io.arrowraft.sql.dialect.Terms.literal;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import static io.arrowraft.sql.dialect.Conversions.text;
 import static io.arrowraft.sql.dialect.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.dialect.Terms.isBinary;

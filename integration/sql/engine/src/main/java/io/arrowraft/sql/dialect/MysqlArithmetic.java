@@ -1,6 +1,6 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import static io.arrowraft.sql.dialect.Conversions.integer;
 import static io.arrowraft.sql.dialect.Conversions.number;
 import static io.arrowraft.sql.dialect.Conversions.real;
@@ -23,7 +23,7 @@ import static io.arrowraft.sql.dialect.Terms.isTime;
 import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
 import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
 import io.arrowraft.sql.error.SqlError;

@@ -32,6 +32,8 @@ import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Substring;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 import scala.Option;
 
 /** {@code CAST} and {@code CONVERT}. */
@@ -54,8 +56,11 @@ final class MysqlCasts {
     boolean sized = call.size() == 3;
     Expression size = integer(call.get(2, 0));
     return switch (call.keyword(1)) {
+      // An explicit cast also removes the collation of a column.
       case "CHAR", "NCHAR" ->
-          sized ? new Substring(text(value), literal(1), cast(size, INT)) : text(value);
+          explicit(
+              sized ? new Substring(text(value), literal(1), cast(size, INT)) : text(value),
+              DataTypes.StringType);
       case "BINARY" ->
           sized ? invoke(MysqlStrings.class, "resize", BINARY, bytes(value), size) : bytes(value);
       case "SIGNED" -> MysqlArithmetic.bits(isBinary(value) ? number(value) : value);
@@ -83,7 +88,11 @@ final class MysqlCasts {
     } else if ((isNumber(target) && !sparkOnly) || isDate(target)) {
       return convert(value, target.dataType());
     }
-    Expression cast = new Cast(value, target.dataType(), Option.apply(sessionZone()));
+    return explicit(value, target.dataType());
+  }
+
+  private static Expression explicit(Expression value, DataType type) {
+    Expression cast = new Cast(value, type, Option.apply(sessionZone()));
     cast.setTagValue(Cast.USER_SPECIFIED_CAST(), scala.runtime.BoxedUnit.UNIT);
     return cast;
   }

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import static io.arrowraft.sql.dialect.Conversions.convert;
 import static io.arrowraft.sql.dialect.Conversions.datetime;
 import static io.arrowraft.sql.dialect.Conversions.jsonValue;
@@ -32,6 +32,7 @@ import static io.arrowraft.sql.dialect.Terms.isUntyped;
 import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
 import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
@@ -213,7 +214,11 @@ final class MysqlComparisons {
     } else if (isNumber(column) && (isNumber(constant) || isBoolean(constant))) {
       return isNumber(constant) ? constant : number(constant);
     } else if (isString(column) && isBinary(constant) && !isConstant(column)) {
-      return text(constant);
+      // The column's collation applies to a literal, but not to the result of BINARY or of a
+      // function.
+      return constant.children().isEmpty()
+          ? text(constant)
+          : MysqlCollations.collate(text(constant), MysqlCollations.BINARY);
     }
     return null;
   }

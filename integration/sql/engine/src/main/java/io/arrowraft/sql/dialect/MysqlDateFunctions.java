@@ -1,6 +1,6 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import static io.arrowraft.sql.dialect.Conversions.convert;
 import static io.arrowraft.sql.dialect.Conversions.date;
 import static io.arrowraft.sql.dialect.Conversions.datetime;

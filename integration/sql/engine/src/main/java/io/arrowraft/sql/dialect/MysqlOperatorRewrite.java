@@ -1,8 +1,8 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import static io.arrowraft.sql.dialect.Terms.INT;
 import static io.arrowraft.sql.dialect.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.dialect.Terms.deferred;
@@ -32,6 +32,7 @@ import org.apache.spark.sql.catalyst.expressions.BitwiseOr;
 import org.apache.spark.sql.catalyst.expressions.BitwiseXor;
 import org.apache.spark.sql.catalyst.expressions.CaseWhen;
 import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Collate;
 import org.apache.spark.sql.catalyst.expressions.Concat;
 import org.apache.spark.sql.catalyst.expressions.Divide;
 import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
@@ -61,6 +62,7 @@ import org.apache.spark.sql.catalyst.expressions.TimestampAdd;
 import org.apache.spark.sql.catalyst.expressions.TimestampDiff;
 import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
 import org.apache.spark.sql.catalyst.expressions.UnaryPositive;
+import org.apache.spark.sql.catalyst.expressions.UnresolvedCollation;
 import org.apache.spark.sql.catalyst.expressions.UnresolvedWindowExpression;
 import org.apache.spark.sql.catalyst.expressions.WindowExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
@@ -271,6 +273,9 @@ final class MysqlOperatorRewrite {
     } else if (node instanceof UnaryMinus minus
         && !(minus.child() instanceof Literal bound && (isNumber(bound) || isInterval(bound)))) {
       return deferred("negate", operands);
+    } else if (node instanceof Collate collate
+        && collate.collation() instanceof UnresolvedCollation name) {
+      return deferred("collate", List.of(collate.child(), literal(name.collationName().last())));
     } else if (node instanceof UnaryPositive plus) {
       return plus.child();
     } else if (node instanceof Like like) {

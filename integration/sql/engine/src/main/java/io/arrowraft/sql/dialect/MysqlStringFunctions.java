@@ -1,6 +1,6 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import static io.arrowraft.sql.dialect.Conversions.bytes;
 import static io.arrowraft.sql.dialect.Conversions.integer;
 import static io.arrowraft.sql.dialect.Conversions.number;
@@ -23,6 +23,7 @@ import static io.arrowraft.sql.dialect.Terms.isNumber;
 import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
 import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
 import io.arrowraft.sql.dialect.runtime.MysqlStrings;
@@ -30,7 +31,6 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
-import org.apache.spark.sql.catalyst.expressions.Collate;
 import org.apache.spark.sql.catalyst.expressions.Concat;
 import org.apache.spark.sql.catalyst.expressions.ConcatWs;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -49,7 +49,6 @@ import org.apache.spark.sql.catalyst.expressions.Substring;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
 import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.StringType;
 
 /** String functions, pattern matching, and {@code GROUP_CONCAT}. */
 final class MysqlStringFunctions {
@@ -75,7 +74,19 @@ final class MysqlStringFunctions {
         "reverse", 1, 1, a -> new Reverse(isNested(a.get(0)) ? a.get(0) : a.characters(0)));
     table.define(
         "replace", 3, 3, a -> spark("replace", a.characters(0), a.characters(1), a.characters(2)));
-    table.define("strcmp", 2, 2, a -> call("compare", INT, bytes(a.get(0)), bytes(a.get(1))));
+    table.define(
+        "strcmp",
+        2,
+        2,
+        a ->
+            a.all().stream().anyMatch(Terms::isBinary)
+                ? call("compare", INT, bytes(a.get(0)), bytes(a.get(1)))
+                : call("compareText", INT, text(a.get(0)), text(a.get(1))));
+    table.defineInternal(
+        "collate",
+        2,
+        2,
+        a -> MysqlCollations.collate(cast(text(a.get(0)), STRING), a.get(1).eval(null).toString()));
     table.reject("soundex aes_encrypt aes_decrypt collation st_asbinary st_geomfromwkb st_srid");
   }
 
@@ -246,7 +257,7 @@ final class MysqlStringFunctions {
         "regexp_like " + INTERNAL_PREFIX + "regexp",
         2,
         3,
-        a -> new RLike(text(a.get(0)), regex(a.get(1), a.get(2, ""))));
+        a -> new RLike(operand(a.get(0), false), regex(a.get(1), a.get(2, ""))));
     table.define(
         "regexp_replace",
         3,
@@ -273,38 +284,18 @@ final class MysqlStringFunctions {
   }
 
   private static Expression like(CallArguments call) {
-    Expression value = text(call.get(0));
-    Expression pattern = text(call.get(1));
+    Expression value = operand(call.get(0), false);
+    Expression pattern = operand(call.get(1), call.get(3).equals(literal(true)));
     char escape = String.valueOf(call.get(2).eval(null)).charAt(0);
-    // Spark's LIKE rejects the Unicode collations. Folding would change a letter that escapes.
-    if ((hasUnicodeCollation(value) || hasUnicodeCollation(pattern))
-        && !Character.isLetter(escape)) {
-      Expression decisive =
-          pattern instanceof Collate
-                  || (!(value instanceof Collate) && hasUnicodeCollation(pattern))
-              ? pattern
-              : value;
-      boolean binary =
-          call.get(3).equals(literal(true)) || call.all().stream().anyMatch(Terms::isBinary);
-      String collation = binary ? "" : collation(decisive);
-      value = folded(value, collation);
-      pattern = folded(pattern, collation);
-    }
     return escape == MysqlTokenRewrite.NO_ESCAPE
         ? new Like(value, spark("replace", pattern, literal("\\"), literal("\\\\")))
         : new Like(value, pattern, escape);
   }
 
-  private static String collation(Expression text) {
-    return ((StringType) text.dataType()).collationName();
-  }
-
-  private static boolean hasUnicodeCollation(Expression text) {
-    return collation(text).startsWith("UNICODE");
-  }
-
-  private static Expression folded(Expression text, String collation) {
-    Expression ignoreCase = literal(collation.contains("_CI") || collation.contains("_LCASE"));
-    return call("fold", STRING, text, ignoreCase, literal(collation.contains("_AI")));
+  /** Returns an operand of a pattern match. A binary one makes the match ignore collations. */
+  private static Expression operand(Expression value, boolean binary) {
+    return binary || isBinary(value)
+        ? MysqlCollations.collate(cast(text(value), STRING), MysqlCollations.BINARY)
+        : text(value);
   }
 }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.AnsiTypeCoercion;

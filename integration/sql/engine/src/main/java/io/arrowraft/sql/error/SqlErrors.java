@@ -1,11 +1,12 @@
 package io.arrowraft.sql.error;
 
+import io.arrowraft.catalog.change.SchemaChangeException;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.OverloadedException;
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.pd.client.PdException;
-import io.arrowraft.table.SchemaException;
-import io.arrowraft.table.ValueException;
+import io.arrowraft.table.error.SchemaException;
+import io.arrowraft.table.error.ValueException;
 import java.time.DateTimeException;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,6 +89,18 @@ public final class SqlErrors {
     return Optional.of(new SqlException(error, String.valueOf(message), cause));
   }
 
+  private static SqlError ofChange(SchemaChangeException reason) {
+    return switch (reason.kind()) {
+      case DUPLICATE_KEY -> SqlError.DUPLICATE_KEY;
+      case CHECK_VIOLATED -> SqlError.CHECK_VIOLATED;
+      case NULL_NOT_ALLOWED -> SqlError.NULL_NOT_ALLOWED;
+      case NO_PARENT_ROW -> SqlError.NO_REFERENCED_ROW;
+      case ROW_IS_REFERENCED -> SqlError.ROW_IS_REFERENCED;
+      case INVALID_FOREIGN_KEY -> SqlError.INVALID_FOREIGN_KEY;
+      case OTHER -> SqlError.INVALID_ARGUMENT;
+    };
+  }
+
   private static SqlException ofClient(ArrowraftException failure) {
     SqlError error =
         switch (failure.code()) {
@@ -105,6 +118,14 @@ public final class SqlErrors {
               failure.getCause() instanceof ValueException value
                   ? ofValue(value)
                   : SqlError.INVALID_VALUE;
+          case NO_PARENT_ROW -> SqlError.NO_REFERENCED_ROW;
+          case ROW_IS_REFERENCED -> SqlError.ROW_IS_REFERENCED;
+          case CASCADE_TOO_DEEP -> SqlError.CASCADE_TOO_DEEP;
+          case INVALID_FOREIGN_KEY -> SqlError.INVALID_FOREIGN_KEY;
+          case SCHEMA_CHANGE_FAILED ->
+              failure.getCause() instanceof SchemaChangeException reason
+                  ? ofChange(reason)
+                  : SqlError.INVALID_ARGUMENT;
           case KEY_TOO_LONG, VALUE_TOO_LARGE -> SqlError.VALUE_TOO_LONG;
           case TRANSACTION_TOO_LARGE -> SqlError.TRANSACTION_TOO_LARGE;
           case RESPONSE_TOO_LARGE -> SqlError.MEMORY_LIMIT;

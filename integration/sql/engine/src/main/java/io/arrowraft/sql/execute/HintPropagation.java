@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.execute.access.ScanHints;
 import io.arrowraft.sql.execute.runtime.SortComparators;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.execute.access.PathRanking;
 import io.arrowraft.sql.execute.access.ScanCost;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.execute;
 
+import io.arrowraft.catalog.row.LockingRead;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.access.ScanHints;
 import io.arrowraft.sql.execute.runtime.BufferMemory;
 import io.arrowraft.sql.execute.runtime.LocalCursor;
@@ -10,31 +10,27 @@ import io.arrowraft.sql.execute.runtime.LocalOperator;
 import io.arrowraft.sql.execute.runtime.LocalRow;
 import io.arrowraft.sql.execute.runtime.QueryRun;
 import io.arrowraft.sql.execute.runtime.RowOrigin;
-import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Locks the rows of a locking read.
- *
- * <p>A round runs the query on the latest committed data, locks the stored rows from which its
- * result was computed, and compares them with what it read. If one differs, another transaction has
- * committed in between, and the query runs again. Rows stay locked across rounds and cannot differ
- * a second time.
+ * Locks the stored rows from which the result of a query was computed, in the rounds of a {@link
+ * LockingRead}.
  *
  * <p>A query that also reads tables without locking them needs at least two rounds. The previous
  * holder of a lock may have changed only those tables, as when it adds an item to a locked order.
  */
 final class RowLocks {
-  /** Same as the default of TiDB's {@code pessimistic-txn.max-retry-count}. */
-  private static final int ROUNDS_MAX = 256;
 
   private static final int BATCH_ROWS = 1024;
 
@@ -51,8 +47,8 @@ final class RowLocks {
   private final boolean dependsOnUnlockedRows;
   private RowOrigin subqueryRows;
 
-  /** Whether a locked row differed from what this round read. */
-  private boolean changed;
+  private LockingRead rounds;
+  private boolean firstRound;
 
   /** Whether this round computed its result from a row that it then skipped. */
   private boolean usedSkippedRow;
@@ -64,32 +60,34 @@ final class RowLocks {
     run.onReset(
         () -> {
           subqueryRows = null;
-          changed = false;
+
           usedSkippedRow = false;
         });
   }
 
   /** Runs a query until all rows of its result are locked and current. */
   LocalCursor read(LocalOperator root) {
-    int conflicts = 0;
-    for (boolean repeat = dependsOnUnlockedRows; ; repeat = false) {
-      List<LocalRow> result = take(root.open(), Long.MAX_VALUE, memory::add);
-      if (!changed && !usedSkippedRow) {
-        usedSkippedRow =
-            lock(
-                result,
-                run.absentKeys().stream().reduce(subqueryRows, RowOrigin::both, RowOrigin::both));
-      }
-      if (!changed && !usedSkippedRow && (!repeat || result.isEmpty())) {
-        return LocalCursor.of(result);
-      }
-      if (changed && ++conflicts == ROUNDS_MAX) {
-        throw SqlError.LOCK_WAIT_TIMEOUT.exception(
-            "Other transactions changed the selected rows during each of %d attempts to lock them. Retry the statement, or use SKIP LOCKED.",
-            ROUNDS_MAX);
-      }
+    rounds = new LockingRead(run.context().transaction());
+    firstRound = true;
+    return run.context().await(rounds.run(() -> CompletableFuture.completedFuture(round(root))));
+  }
+
+  private Optional<LocalCursor> round(LocalOperator root) {
+    boolean repeat = firstRound && dependsOnUnlockedRows;
+    if (!firstRound) {
       run.restart();
     }
+    firstRound = false;
+    List<LocalRow> result = take(root.open(), Long.MAX_VALUE, memory::add);
+    if (!rounds.isStale() && !usedSkippedRow) {
+      usedSkippedRow =
+          lock(
+              result,
+              run.absentKeys().stream().reduce(subqueryRows, RowOrigin::both, RowOrigin::both));
+    }
+    return usedSkippedRow || (repeat && !result.isEmpty())
+        ? Optional.empty()
+        : Optional.of(LocalCursor.of(result));
   }
 
   /** Adds the row of a scalar subquery to those that this round locks. */
@@ -171,21 +169,11 @@ final class RowLocks {
   }
 
   private boolean lockBatch(TableName table, LockWaitPolicy wait, List<RowOrigin.Stored> batch) {
-    StatementContext context = run.context();
-    List<Bytes> keys = batch.stream().map(RowOrigin.Stored::key).toList();
-    Map<Bytes, Bytes> current =
-        run.fetch(context.table(table).lockRows(context.transaction(), keys, wait));
-    boolean skipped = false;
-    for (RowOrigin.Stored stored : batch) {
-      Bytes value = current.get(stored.key());
-      if (value == null && wait.skipLocked()) {
-        run.account(BufferMemory.ENTRY_BYTES + stored.key().length());
-        run.skippedRows().add(stored.key());
-        skipped = true;
-      } else {
-        changed |= !Objects.equals(stored.value(), value);
-      }
-    }
-    return skipped;
+    Map<Bytes, Bytes> asRead = new LinkedHashMap<>();
+    batch.forEach(stored -> asRead.put(stored.key(), stored.value()));
+    Set<Bytes> skipped = run.fetch(rounds.lock(run.context().table(table), asRead, wait));
+    skipped.forEach(key -> run.account(BufferMemory.ENTRY_BYTES + key.length()));
+    run.skippedRows().addAll(skipped);
+    return !skipped.isEmpty();
   }
 }

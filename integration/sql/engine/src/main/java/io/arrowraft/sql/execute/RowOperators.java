@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.runtime.CatalystBinder;
 import io.arrowraft.sql.execute.runtime.LocalCursor;

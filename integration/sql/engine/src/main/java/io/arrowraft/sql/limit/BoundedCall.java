@@ -1,7 +1,7 @@
 package io.arrowraft.sql.limit;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import java.util.ArrayList;
 import java.util.List;

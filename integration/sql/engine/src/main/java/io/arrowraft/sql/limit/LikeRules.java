@@ -1,7 +1,7 @@
 package io.arrowraft.sql.limit;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Expression;

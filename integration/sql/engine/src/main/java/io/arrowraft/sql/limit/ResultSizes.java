@@ -1,10 +1,11 @@
 package io.arrowraft.sql.limit;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.sql.limit.ValueSizes.ELEMENT_BYTES;
 import static io.arrowraft.sql.limit.ValueSizes.isNested;
 import static java.util.concurrent.TimeUnit.DAYS;
 
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -147,7 +148,8 @@ public final class ResultSizes {
         || node instanceof Sha2
         || node instanceof DateFormatClass
         || (node instanceof StaticInvoke call
-            && call.staticObject() == CharVarcharCodegenUtils.class);
+            && (call.staticObject() == CharVarcharCodegenUtils.class
+                || call.staticObject() == CollationCalls.class));
   }
 
   /** Returns the bytes that a call may allocate for each byte of its arguments. */

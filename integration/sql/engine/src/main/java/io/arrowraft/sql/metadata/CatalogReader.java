@@ -1,18 +1,20 @@
 package io.arrowraft.sql.metadata;
 
+import io.arrowraft.catalog.Tables;
+import io.arrowraft.catalog.name.CatalogNames;
+import io.arrowraft.catalog.name.Namespaces;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.table.Tables;
-import io.arrowraft.client.internal.table.ViewDefinition;
-import io.arrowraft.client.internal.table.schema.CatalogNames;
-import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
-import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.error.SchemaException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,5 +147,12 @@ public final class CatalogReader {
           written, found);
     }
     return found.stream().findFirst();
+  }
+
+  /** Returns the name of the collation that the new tables of a namespace inherit. */
+  public String collationOf(String namespace) {
+    return InformationSchema.isNamed(namespace)
+        ? MysqlCollations.BINARY
+        : MysqlCollations.ofDatabase(context.await(Namespaces.require(snapshot, namespace)));
   }
 }

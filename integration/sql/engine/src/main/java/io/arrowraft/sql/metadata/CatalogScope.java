@@ -1,6 +1,6 @@
 package io.arrowraft.sql.metadata;
 
-import io.arrowraft.client.internal.table.ViewDefinition;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.LinkedHashMap;

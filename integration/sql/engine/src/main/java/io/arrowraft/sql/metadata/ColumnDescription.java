@@ -1,16 +1,18 @@
 package io.arrowraft.sql.metadata;
 
-import io.arrowraft.spark.types.CatalystValues;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
-import io.arrowraft.table.ColumnProperties;
 import io.arrowraft.table.ExpressionSql;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,18 +53,8 @@ public record ColumnDescription(
     boolean autoIncrement,
     Optional<String> onUpdate,
     String comment) {
-  /** The attribute of the column property that {@code ON UPDATE CURRENT_TIMESTAMP} sets. */
-  public static final String ON_UPDATE = "on-update";
-
-  /** The collation that compares bytes, which all columns have by default. */
-  static final String BINARY_COLLATION = "utf8mb4_0900_bin";
 
   static final String CHARACTER_SET = "utf8mb4";
-
-  /** Returns whether an update of a row sets the column to the current time. */
-  public static boolean isSetOnUpdate(TableSchema table, Column column) {
-    return table.properties().containsKey(ColumnProperties.name(ON_UPDATE, column.name()));
-  }
 
   static List<ColumnDescription> of(TableSchema table) {
     List<TableKey> keys = TableKey.of(table);
@@ -70,7 +62,7 @@ public record ColumnDescription(
   }
 
   private static ColumnDescription of(TableSchema table, Column column, List<TableKey> keys) {
-    DeclaredType type = DeclaredType.of(table, column);
+    DeclaredType type = DeclaredType.of(column);
     int digits = Objects.requireNonNullElse(type.timePrecision(), 0);
     String now = "CURRENT_TIMESTAMP" + (digits == 0 ? "" : "(" + digits + ")");
     Optional<String> formula =
@@ -79,7 +71,10 @@ public record ColumnDescription(
         column.name(),
         type,
         column.nullable(),
-        collation(type, SparkTypes.toSpark(column.type())),
+        column
+            .collation()
+            .map(Collation::sqlName)
+            .or(() -> collation(type, SparkTypes.toSpark(column.type()))),
         key(column.name(), keys),
         column.hasDefaultExpression()
             ? Optional.empty()
@@ -89,7 +84,7 @@ public record ColumnDescription(
             .map(sql -> isCurrentTime(sql) && type.timePrecision() != null ? now : sql),
         formula.filter(sql -> column.isComputed()),
         table.identityOf(column).isPresent(),
-        Optional.of(now).filter(sql -> isSetOnUpdate(table, column)),
+        column.onUpdate().map(clause -> now),
         column.comment().orElse(""));
   }
 
@@ -104,7 +99,7 @@ public record ColumnDescription(
               field.name(),
               type,
               field.nullable(),
-              collation(type, field.dataType()),
+              MysqlCollations.of(field).or(() -> collation(type, field.dataType())),
               "",
               none,
               none,
@@ -151,13 +146,11 @@ public record ColumnDescription(
       return Optional.empty();
     }
     return Optional.of(
-        switch (string.collationName()) {
-          case "UTF8_BINARY" -> BINARY_COLLATION;
-          case "UNICODE_CI_AI" -> "utf8mb4_0900_ai_ci";
-          case "UNICODE_CI" -> "utf8mb4_0900_as_ci";
-          case "UNICODE" -> "utf8mb4_0900_as_cs";
-          default -> string.collationName();
-        });
+        CollationCalls.isBinaryString(string)
+            ? MysqlCollations.BINARY
+            : CollationCalls.closestTo(string)
+                .map(Collation::sqlName)
+                .orElse(string.collationName()));
   }
 
   private static String key(String column, List<TableKey> keys) {

@@ -1,11 +1,9 @@
 package io.arrowraft.sql.metadata;
 
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.ColumnProperties;
+import io.arrowraft.table.MySqlType;
 import io.arrowraft.table.TableConstraint;
-import io.arrowraft.table.TableSchema;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,14 +19,12 @@ import org.apache.spark.sql.types.VarcharType;
 
 /**
  * A MySQL column type, such as {@code int unsigned} or {@code enum('a','b')}. Several of them map
- * to one Spark type, so a table stores the declared type in a column property.
+ * to one Spark type, so a table stores the declared type with the column.
  *
  * @param name in lower case, and never a synonym such as {@code integer}
  * @param arguments as SQL literals
  */
 public record DeclaredType(String name, List<String> arguments, boolean unsigned) {
-  /** The attribute of the column property that holds the declared type. */
-  public static final String ATTRIBUTE = "mysql-type";
 
   private static final String UNSIGNED = " unsigned";
   private static final String RANGE_CHECK_PREFIX = "valid_type_of_";
@@ -48,14 +44,16 @@ public record DeclaredType(String name, List<String> arguments, boolean unsigned
   }
 
   /** Returns the type with which a column was declared, or else the closest one. */
-  public static DeclaredType of(TableSchema table, Column column) {
-    DataType type = SparkTypes.declared(column.declared());
-    // Another client may have changed the type without changing the property.
-    return Optional.ofNullable(
-            table.properties().get(ColumnProperties.name(ATTRIBUTE, column.name())))
-        .map(DeclaredType::parse)
-        .filter(declared -> declared.sparkType().equals(Optional.of(withoutCollation(type))))
-        .orElseGet(() -> closestTo(type));
+  public static DeclaredType of(Column column) {
+    return column
+        .mysqlType()
+        .map(type -> new DeclaredType(type.name(), type.arguments(), type.unsigned()))
+        .orElseGet(() -> closestTo(SparkTypes.declared(column.declared())));
+  }
+
+  /** Returns the form in which a schema stores this type. */
+  public MySqlType stored() {
+    return new MySqlType(name, arguments, unsigned);
   }
 
   private static DataType withoutCollation(DataType type) {
@@ -89,25 +87,6 @@ public record DeclaredType(String name, List<String> arguments, boolean unsigned
       case "variant" -> named("json");
       default -> named(SparkTypes.scalarFromSpark(type).isPresent() ? name : type.sql());
     };
-  }
-
-  /** Parses the result of {@link #sql}. */
-  static DeclaredType parse(String sql) {
-    boolean unsigned = sql.endsWith(UNSIGNED);
-    String type = unsigned ? sql.substring(0, sql.length() - UNSIGNED.length()) : sql;
-    int open = type.indexOf('(');
-    List<String> arguments = new ArrayList<>();
-    boolean quoted = false;
-    int start = open + 1;
-    for (int at = start; open >= 0 && at < type.length(); at++) {
-      char next = type.charAt(at);
-      quoted ^= next == '\'';
-      if (!quoted && (next == ',' || next == ')')) {
-        arguments.add(type.substring(start, at));
-        start = at + 1;
-      }
-    }
-    return new DeclaredType(open < 0 ? type : type.substring(0, open), arguments, unsigned);
   }
 
   /** Returns the type as MySQL prints it. */
@@ -162,7 +141,8 @@ public record DeclaredType(String name, List<String> arguments, boolean unsigned
     }
     return Optional.ofNullable(
         switch (name) {
-          case "enum" -> value + " IN (" + String.join(", ", arguments) + ")";
+          // The cast removes the collation, so that only the declared spelling is stored.
+          case "enum" -> "CAST(" + value + " AS STRING) IN (" + String.join(", ", arguments) + ")";
           case "mediumint" -> value + " BETWEEN -8388608 AND 8388607";
           case "year" -> value + " = 0 OR " + value + " BETWEEN 1901 AND 2155";
           default -> null;

@@ -1,11 +1,12 @@
 package io.arrowraft.sql.metadata;
 
-import io.arrowraft.client.internal.table.ViewDefinition;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
-import io.arrowraft.spark.catalog.ddl.TableProperties;
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.extensions.workarounds.ShowCreateTableRule;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.QueryResult;
@@ -14,11 +15,12 @@ import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.SchemaException;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.error.SchemaException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,7 +96,7 @@ final class DefinitionReports {
       String text =
           view.isPresent()
               ? sparkView(name)
-              : ShowCreateTableRule.statement(
+              : ConnectorRules.createStatement(
                   SessionlessSpark.resolved(context, catalog.existingTable(name)));
       return TextResults.of(List.of("createtab_stmt"), List.of(List.of(text)));
     }
@@ -108,11 +110,7 @@ final class DefinitionReports {
       return TextResults.of(
           List.of("View", "Create View", "character_set_client", "collation_connection"),
           List.of(
-              List.of(
-                  name.name(),
-                  text,
-                  ColumnDescription.CHARACTER_SET,
-                  ColumnDescription.BINARY_COLLATION)));
+              List.of(name.name(), text, ColumnDescription.CHARACTER_SET, MysqlCollations.BINARY)));
     }
     TableSchema table = catalog.existingTable(name);
     for (String omitted : MySqlCreateTable.omissions(table)) {
@@ -148,7 +146,7 @@ final class DefinitionReports {
                 ifNotExists ? "/*!32312 IF NOT EXISTS*/ " : "",
                 SqlQuoting.identifier(name),
                 ColumnDescription.CHARACTER_SET,
-                ColumnDescription.BINARY_COLLATION);
+                catalog.collationOf(name));
     return TextResults.of(List.of("Database", "Create Database"), List.of(List.of(name, text)));
   }
 
@@ -157,7 +155,7 @@ final class DefinitionReports {
     List<List<String>> rows = new ArrayList<>(List.of(List.of("Namespace Name", name)));
     if (!InformationSchema.isNamed(name)) {
       context
-          .await(context.engine().client().tables().namespace(name))
+          .await(context.engine().client().tables().namespaces().properties(name))
           .forEach((key, value) -> rows.add(List.of(key, value)));
     }
     return TextResults.of(List.of("info_name", "info_value"), rows);
@@ -194,7 +192,7 @@ final class DefinitionReports {
   QueryResult properties(List<String> parts, Optional<String> key) {
     TableName name = visibleRelation(parts);
     Map<String, String> properties =
-        TableKey.withoutBackReferences(
+        new LinkedHashMap<>(
             catalog
                 .view(name)
                 .map(ViewDefinition::properties)

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.metadata;
 
-import static io.arrowraft.sql.metadata.ColumnDescription.BINARY_COLLATION;
 import static io.arrowraft.sql.metadata.ColumnDescription.CHARACTER_SET;
 
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.metadata.SystemRelation.Rows;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.table.TableName;
@@ -102,7 +102,7 @@ public final class InformationSchema {
         "CHARACTER_SETS",
         "CHARACTER_SET_NAME DEFAULT_COLLATE_NAME DESCRIPTION MAXLEN#",
         (scope, rows) ->
-            rows.add(CHARACTER_SET, BINARY_COLLATION, "UTF-8 Unicode", CHARACTER_BYTES_MAX));
+            rows.add(CHARACTER_SET, MysqlCollations.DEFAULT, "UTF-8 Unicode", CHARACTER_BYTES_MAX));
     define(
         "COLLATIONS",
         "COLLATION_NAME CHARACTER_SET_NAME ID# IS_DEFAULT IS_COMPILED SORTLEN# PAD_ATTRIBUTE",
@@ -167,7 +167,10 @@ public final class InformationSchema {
 
   private static void schemata(CatalogScope scope, Rows rows) {
     Stream.concat(Stream.of(NAME), scope.namespaces().stream())
-        .forEach(name -> rows.add(CATALOG, name, CHARACTER_SET, BINARY_COLLATION, null, "NO"));
+        .forEach(
+            name ->
+                rows.add(
+                    CATALOG, name, CHARACTER_SET, scope.catalog().collationOf(name), null, "NO"));
   }
 
   private static void tables(CatalogScope scope, Rows rows) {
@@ -209,7 +212,7 @@ public final class InformationSchema {
         null,
         null,
         null,
-        stored ? BINARY_COLLATION : null,
+        stored ? MysqlCollations.ofTable(properties) : null,
         null,
         "",
         properties.getOrDefault(TableSchema.COMMENT, type.equals("VIEW") ? type : ""));
@@ -277,7 +280,7 @@ public final class InformationSchema {
                     view.properties().getOrDefault(TableCatalog.PROP_OWNER, ""),
                     "INVOKER",
                     CHARACTER_SET,
-                    BINARY_COLLATION));
+                    MysqlCollations.BINARY));
   }
 
   private static void keywords(Rows rows) {
@@ -285,9 +288,13 @@ public final class InformationSchema {
   }
 
   private static void collations(Rows rows) {
-    rows.add(BINARY_COLLATION, CHARACTER_SET, 309, "Yes", "Yes", 1, "NO PAD");
-    rows.add("utf8mb4_0900_ai_ci", CHARACTER_SET, 255, "", "Yes", 0, "NO PAD");
+    rows.add(MysqlCollations.BINARY, CHARACTER_SET, 309, "", "Yes", 1, "NO PAD");
+    rows.add("utf8mb4_0900_ai_ci", CHARACTER_SET, 255, "Yes", "Yes", 0, "NO PAD");
     rows.add("utf8mb4_0900_as_ci", CHARACTER_SET, 305, "", "Yes", 0, "NO PAD");
     rows.add("utf8mb4_0900_as_cs", CHARACTER_SET, 278, "", "Yes", 0, "NO PAD");
+    rows.add("utf8mb4_bin", CHARACTER_SET, 46, "", "Yes", 1, "PAD SPACE");
+    rows.add("utf8mb4_general_ci", CHARACTER_SET, 45, "", "Yes", 1, "PAD SPACE");
+    rows.add("utf8mb4_unicode_520_ci", CHARACTER_SET, 246, "", "Yes", 8, "PAD SPACE");
+    rows.add("utf8mb4_unicode_ci", CHARACTER_SET, 224, "", "Yes", 8, "PAD SPACE");
   }
 }

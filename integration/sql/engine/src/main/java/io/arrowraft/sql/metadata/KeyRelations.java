@@ -33,7 +33,7 @@ final class KeyRelations {
               column,
               "A",
               null,
-              null,
+              key.prefixLength(position - 1),
               null,
               nullable,
               "BTREE",

@@ -4,6 +4,7 @@ import static io.arrowraft.sql.metadata.SqlQuoting.identifier;
 import static io.arrowraft.sql.metadata.SqlQuoting.identifiers;
 
 import io.arrowraft.spark.options.TableProperty;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnProperties;
@@ -30,13 +31,14 @@ final class MySqlCreateTable {
   static String of(TableSchema table) {
     StringJoiner lines =
         new StringJoiner(",\n  ", "CREATE TABLE " + identifier(table.name()) + " (\n  ", "\n)");
-    ColumnDescription.of(table).forEach(column -> lines.add(column(column)));
+    String collation = MysqlCollations.ofTable(table.properties());
+    ColumnDescription.of(table).forEach(column -> lines.add(column(column, collation)));
     for (TableKey key : TableKey.of(table)) {
       String kind =
           key.isPrimary()
               ? "PRIMARY KEY"
               : (key.unique() ? "UNIQUE KEY " : "KEY ") + identifier(key.name());
-      lines.add(kind + " (" + identifiers(key.columns()) + ")");
+      lines.add(kind + " (" + String.join(",", key.parts(SqlQuoting::identifier)) + ")");
     }
     // MySQL lists foreign keys by name, and schema reflection keeps this order.
     TableKey.foreignKeys(table).stream()
@@ -51,7 +53,7 @@ final class MySqlCreateTable {
             InformationSchema.ENGINE,
             start > 1 ? " AUTO_INCREMENT=" + start : "",
             ColumnDescription.CHARACTER_SET,
-            ColumnDescription.BINARY_COLLATION,
+            collation,
             comment == null ? "" : " COMMENT=" + SqlQuoting.string(comment));
   }
 
@@ -59,10 +61,14 @@ final class MySqlCreateTable {
   static List<String> omissions(TableSchema table) {
     List<String> omitted = new ArrayList<>();
 
-    TableKey.withoutBackReferences(table.properties()).keySet().stream()
+    table.properties().keySet().stream()
         .filter(
             name ->
-                !List.of(TableSchema.COMMENT, TableProperty.PRIMARY_KEY_NAME.key()).contains(name)
+                !List.of(
+                            TableSchema.COMMENT,
+                            MysqlCollations.PROPERTY,
+                            TableProperty.PRIMARY_KEY_NAME.key())
+                        .contains(name)
                     && ColumnProperties.columnOf(name).isEmpty())
         .forEach(name -> omitted.add("the property " + name));
     if (table.autoId() instanceof AutoId.Random
@@ -70,9 +76,7 @@ final class MySqlCreateTable {
             .anyMatch(each -> each.always() || each.step() != 1 || each.start() < 1)) {
       omitted.add("the options of its identity column");
     }
-    TableKey.foreignKeys(table).stream()
-        .filter(key -> key.actions().isEmpty())
-        .forEach(key -> omitted.add("that foreign key " + key.name() + " is not enforced"));
+
     table.columns().stream()
         .filter(
             column ->
@@ -89,13 +93,13 @@ final class MySqlCreateTable {
     return table.columns().stream().flatMap(column -> table.identityOf(column).stream());
   }
 
-  private static String column(ColumnDescription column) {
+  private static String column(ColumnDescription column, String tableCollation) {
     StringJoiner line =
         new StringJoiner(" ").add(identifier(column.name())).add(column.type().sql());
     String type = column.type().name();
     column
         .collation()
-        .filter(name -> !name.equals(ColumnDescription.BINARY_COLLATION))
+        .filter(name -> !name.equals(tableCollation))
         .ifPresent(name -> line.add("COLLATE " + name));
     column.generatedAs().ifPresent(sql -> line.add("GENERATED ALWAYS AS (" + sql + ") STORED"));
     if (!column.nullable() || type.equals("timestamp")) {
@@ -138,14 +142,15 @@ final class MySqlCreateTable {
         key.parent().namespace().equals(table.namespace())
             ? identifier(key.parent().name())
             : SqlQuoting.table(key.parent());
-    return "CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s)%s%s"
+    return "CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s)%s%s%s"
         .formatted(
             identifier(key.name()),
             identifiers(TableKey.columnsOf(table, key)),
             parent,
             identifiers(key.parentColumns()),
             action(" ON DELETE ", KeyRelations.action(key, ReferentialActions::onDelete)),
-            action(" ON UPDATE ", KeyRelations.action(key, ReferentialActions::onUpdate)));
+            action(" ON UPDATE ", KeyRelations.action(key, ReferentialActions::onUpdate)),
+            key.isEnforced() ? "" : " /* NOT ENFORCED */");
   }
 
   private static String action(String event, String action) {

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.plan;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import java.util.ArrayList;
 import java.util.List;

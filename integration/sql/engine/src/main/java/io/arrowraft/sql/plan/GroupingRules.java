@@ -1,10 +1,10 @@
 package io.arrowraft.sql.plan;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.table.IndexSchema;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.plan;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlValue;

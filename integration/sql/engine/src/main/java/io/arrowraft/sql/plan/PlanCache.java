@@ -31,6 +31,7 @@ final class PlanCache {
       Optional<String> database,
       Dialect dialect,
       ZoneId timeZone,
+      String collation,
       List<Literal> constants) {}
 
   /** An entry. Its plan is null if it only says which slots are pinned. */
@@ -69,7 +70,12 @@ final class PlanCache {
           pinned.get(slot) ? new Literal(value.value(), value.type()) : Literal.TrueLiteral());
     }
     return new Key(
-        template.key(), session.database(), session.dialect(), session.timeZone(), constants);
+        template.key(),
+        session.database(),
+        session.dialect(),
+        session.timeZone(),
+        session.collation(),
+        constants);
   }
 
   /** Returns the plan for a template and its values, or null. */

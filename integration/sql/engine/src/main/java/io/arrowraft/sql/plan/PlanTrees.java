@@ -1,8 +1,8 @@
 package io.arrowraft.sql.plan;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,14 @@ package io.arrowraft.sql.plan;
 
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
+import io.arrowraft.sql.collation.CollationRule;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.StatementTemplate;
 import io.arrowraft.sql.text.Token;
@@ -112,10 +115,26 @@ public final class Planning {
     if (expressions.stream().anyMatch(Planning::isFrozenByOptimizer)) {
       relations.preventCaching();
     }
-    Limited optimized = catalyst.optimize(analyzed);
+    // The names in system tables are compared by their bytes.
+    String ofConstants =
+        relations.readsSystemTables() || text.dialect() != Dialect.MYSQL
+            ? MysqlCollations.BINARY
+            : context.session().collation();
+    boolean collates =
+        !ofConstants.equals(MysqlCollations.BINARY)
+            || expressions.stream().anyMatch(MysqlCollations::isCollate)
+            || relations.tables().stream()
+                .flatMap(table -> table.columns().stream())
+                .anyMatch(column -> column.collation().isPresent());
+    LogicalPlan collated =
+        collates
+            ? PlanTrees.transformExpressions(
+                CollationRule.apply(analyzed, ofConstants), CollationRule::withoutCollate)
+            : analyzed;
+    Limited optimized = catalyst.optimize(collated);
     weight += optimized.weight();
     return new QueryPlan(
-        analyzed, optimized.plan(), ResultColumns.of(analyzed), relations.tables());
+        analyzed, collated, optimized.plan(), ResultColumns.of(analyzed), relations.tables());
   }
 
   /** Returns a bound on the slots of the statement's parameters. A plan may use later ones. */

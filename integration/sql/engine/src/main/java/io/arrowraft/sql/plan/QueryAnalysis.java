@@ -1,16 +1,17 @@
 package io.arrowraft.sql.plan;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.client.internal.table.ViewDefinition;
+import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.TikvChangelog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.dialect.DialectRules;
@@ -279,6 +280,9 @@ final class QueryAnalysis {
       boolean keepsType =
           column != null
               && (mode.equals("TYPE EVOLUTION")
+                  // Spark has recorded a collation that the server applies itself.
+                  || (CollationCalls.isBinaryString(column.dataType())
+                      && CollationCalls.closestTo(type).isPresent())
                   || DataType.equalsIgnoreNullability(column.dataType(), type));
       if (!keepsType
           && (column == null

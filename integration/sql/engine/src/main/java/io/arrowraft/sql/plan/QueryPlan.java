@@ -10,10 +10,12 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
  * The plan of a query. Its leaves are {@code DataSourceV2Relation}s, and its parameters are {@code
  * ParameterSlot} expressions.
  *
+ * @param resolved the query as it was written, without the effects of collations
  * @param analyzed the plan before optimization, for the routes that optimize it differently
  * @param tables the schemas that the plan depends on
  */
 public record QueryPlan(
+    LogicalPlan resolved,
     LogicalPlan analyzed,
     LogicalPlan optimized,
     List<ResultColumn> columns,

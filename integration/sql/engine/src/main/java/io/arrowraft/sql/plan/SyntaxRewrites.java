@@ -1,6 +1,5 @@
 package io.arrowraft.sql.plan;
 
-import io.arrowraft.sql.dialect.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.text.Dialect;
@@ -11,9 +10,7 @@ import io.arrowraft.sql.text.TokenCursor;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Rewrites the MySQL syntax of a query that Spark's parser rejects, in one pass over the tokens.
@@ -154,22 +151,17 @@ final class SyntaxRewrites {
   }
 
   /**
-   * Replaces a MySQL collation with the one that DDL gives a column. It is dropped from a query of
-   * {@code information_schema}, where drivers use it only to reconcile character sets.
+   * Drops a collation from a query of {@code information_schema}, where drivers use it only to
+   * reconcile character sets.
    */
   private boolean collation() {
-    String name = in.peek(1).text().toLowerCase(Locale.ROOT);
-    if (Stream.of("binary", "_bin", "_ci", "_cs").noneMatch(name::endsWith)) {
-      return false;
+    if (readsInformationSchema) {
+      in.seek(in.position() + 2);
+      return true;
     }
-    Token keyword = in.next();
-    Token collation = in.next();
-    if (!readsInformationSchema) {
-      out.add(keyword);
-      out.add(
-          collation.with(Kind.WORD, MysqlCollations.sparkCollation(name).orElse("UTF8_BINARY")));
-    }
-    return true;
+    out.add(in.next());
+    Token name = in.next();
+    return out.add(name.with(Kind.QUOTED_NAME, name.text()));
   }
 
   private boolean stringAlias() {

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.plan;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.sql.catalog.UnsizedTable;
 import io.arrowraft.sql.metadata.SystemRelation;

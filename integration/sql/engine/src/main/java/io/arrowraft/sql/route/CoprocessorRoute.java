@@ -1,6 +1,6 @@
 package io.arrowraft.sql.route;
 
-import io.arrowraft.client.internal.coprocessor.QueryTag;
+import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.ScanHost;

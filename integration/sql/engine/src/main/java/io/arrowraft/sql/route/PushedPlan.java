@@ -1,11 +1,9 @@
 package io.arrowraft.sql.route;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.extensions.optimizer.PushDownRule;
-import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
-import io.arrowraft.spark.extensions.workarounds.FilterOrderRule;
-import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.limit.LikeRules;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +51,7 @@ record PushedPlan(LogicalPlan plan) {
    * The connector's last rules. Its {@code ChunkHeaderAggregateRule} is not needed: it only saves a
    * Spark job, and the stores use chunk headers for any scan.
    */
-  private static final List<Rule<LogicalPlan>> INTO_SCANS =
-      List.of(new PushDownRule(), new VariantExtractionRule());
+  private static final List<Rule<LogicalPlan>> INTO_SCANS = ConnectorRules.pushDown();
 
   /**
    * Pushes operators down. Call it with the plan's {@code SQLConf}.
@@ -74,7 +71,7 @@ record PushedPlan(LogicalPlan plan) {
                         ? subquery.withNewPlan(withScans(subquery.plan()))
                         : node));
     return V2ScanRelationPushDown$.MODULE$.apply(
-        new FilterOrderRule().apply(new MistranslationRule().apply(repeat(WITH_VALUES, inner))));
+        ConnectorRules.beforePushDown(repeat(WITH_VALUES, inner)));
   }
 
   private static LogicalPlan repeat(List<Rule<LogicalPlan>> rules, LogicalPlan initial) {
@@ -103,13 +100,16 @@ record PushedPlan(LogicalPlan plan) {
   /** Estimates the work, from the sizes of regions and the statistics of {@code ANALYZE}. */
   Estimate estimate() {
     return new Estimate(
-        sum(plan, true, leaf -> Trees.scanOf(leaf).map(TikvScan::estimateRowsRead).orElse(0L)),
+        sum(
+            plan,
+            true,
+            leaf -> ScanRelations.scanOf(leaf).map(TikvScan::estimateRowsRead).orElse(0L)),
         sum(plan, true, PushedPlan::rowsOf),
         sum(plan, false, PushedPlan::rowsOf));
   }
 
   private static long rowsOf(LogicalPlan leaf) {
-    Optional<TikvScan> scan = Trees.scanOf(leaf);
+    Optional<TikvScan> scan = ScanRelations.scanOf(leaf);
     if (scan.isPresent()) {
       return scan.get().estimateRowsSent(UNKNOWN_VALUES);
     }

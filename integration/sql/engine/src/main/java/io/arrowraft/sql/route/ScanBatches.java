@@ -1,7 +1,8 @@
 package io.arrowraft.sql.route;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.result.ArrowBatches;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,7 @@ record ScanBatches(TikvScan scan, List<Integer> columns, long limit) {
                       input.scan, selected.stream().map(input.columns::get).toList(), input.limit));
     }
     List<Integer> all = IntStream.range(0, plan.output().size()).boxed().toList();
-    return Trees.scanOf(plan)
+    return ScanRelations.scanOf(plan)
         .filter(scan -> scan.columnarSupportMode() == Scan.ColumnarSupportMode.SUPPORTED)
         .filter(scan -> plan.output().forall(column -> isFlat(column.dataType())))
         .map(scan -> new ScanBatches(scan, all, Long.MAX_VALUE));

@@ -4,8 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.extensions.FinalRules;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.limit.ExpressionLimits;
 import io.arrowraft.sql.limit.ExpressionLimits.Limited;
@@ -134,7 +134,7 @@ final class SparkRoute implements AutoCloseable {
           }
           ExperimentalMethods methods = session.experimental();
           methods.extraOptimizations_$eq(Trees.seq(List.of(LikeRules.showAll())));
-          FinalRules.addTo(session);
+          ConnectorRules.addFinalRules(session);
           List<Rule<LogicalPlan>> rules = new ArrayList<>(Trees.list(methods.extraOptimizations()));
           rules.add(LikeRules.hide());
           rules.add(MeteredAggregate.rule());

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.client.internal.coprocessor.QueryTag;
+import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.text.Dialect;
@@ -95,6 +95,11 @@ public final class ClientSession implements SessionState {
   @Override
   public SqlValue variable(String reference) {
     return variables.resolve(reference);
+  }
+
+  @Override
+  public String collation() {
+    return (String) variables.get(SystemVariable.COLLATION_CONNECTION);
   }
 
   public SessionVariables variables() {

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.micrometer.core.instrument.MeterRegistry;

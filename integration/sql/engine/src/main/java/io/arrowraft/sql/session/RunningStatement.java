@@ -1,12 +1,12 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.error.OutcomeUnknownException;
-import io.arrowraft.client.internal.coprocessor.QueryTag;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
-import io.arrowraft.client.internal.txn.Savepoint;
-import io.arrowraft.client.internal.txn.TransactionalReader;
-import io.arrowraft.client.internal.txn.WritableTransaction;
+import io.arrowraft.kv.coprocessor.QueryTag;
+import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.kv.txn.Savepoint;
+import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.kv.txn.WritableTransaction;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlErrors;
 import io.arrowraft.sql.error.SqlException;

@@ -2,8 +2,8 @@ package io.arrowraft.sql.session;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Dialect;

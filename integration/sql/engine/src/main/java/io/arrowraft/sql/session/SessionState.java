@@ -19,6 +19,16 @@ public interface SessionState {
 
   ZoneId timeZone();
 
+  /** Returns the variable {@code collation_connection}. */
+  default String collation() {
+    return variable("@@collation_connection").value().toString();
+  }
+
+  /** Returns the variable {@code foreign_key_checks}. */
+  default boolean checksForeignKeys() {
+    return ((Number) variable("@@foreign_key_checks").value()).longValue() != 0;
+  }
+
   /**
    * Returns the value of {@code @name} or {@code @@name}, given with its prefix and an optional
    * scope, as in {@code @@session.autocommit}. Fails if it is an unknown system variable.

@@ -1,11 +1,11 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.OutcomeUnknownException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
-import io.arrowraft.client.internal.txn.Savepoint;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.kv.txn.Savepoint;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.table.TableName;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.ServiceSafePoint;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.ServiceSafePoint;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.client.internal.coprocessor.QueryTag;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.TransactionalReader;
-import io.arrowraft.client.internal.txn.WritableTransaction;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.kv.coprocessor.QueryTag;
+import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.kv.txn.WritableTransaction;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.table.TableName;

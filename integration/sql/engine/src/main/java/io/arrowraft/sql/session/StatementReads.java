@@ -1,8 +1,8 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.client.internal.txn.StatementReader;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.txn.StatementReader;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.table.TableName;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.sql.collation.MysqlCollations;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import java.math.BigInteger;
@@ -33,10 +34,11 @@ public enum SystemVariable {
               : oneOf("utf8mb4", "utf8mb3", "utf8", "latin1", "ascii", "binary").apply(value)),
   CHARACTER_SET_SERVER("utf8mb4"),
   CHARACTER_SET_SYSTEM("utf8mb4"),
-  /** Drivers set their usual collation when they connect, so any name is accepted and replaced. */
-  COLLATION_CONNECTION("utf8mb4_0900_bin", value -> "utf8mb4_0900_bin"),
-  COLLATION_DATABASE("utf8mb4_0900_bin"),
-  COLLATION_SERVER("utf8mb4_0900_bin"),
+  COLLATION_CONNECTION(
+      MysqlCollations.DEFAULT,
+      value -> MysqlCollations.nameOf(MysqlCollations.named(String.valueOf(value)))),
+  COLLATION_DATABASE("utf8mb4_0900_ai_ci"),
+  COLLATION_SERVER("utf8mb4_0900_ai_ci"),
   DEFAULT_STORAGE_ENGINE("InnoDB"),
   FOREIGN_KEY_CHECKS(1L, SystemVariable::flag),
   /** Results are never truncated, whatever the value is. */

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.write;
 
-import io.arrowraft.client.internal.table.KeyedRow;
+import io.arrowraft.catalog.row.KeyedRow;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.WritePlan.Change;
@@ -11,6 +11,7 @@ import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.session.TableReads;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -36,15 +37,17 @@ final class ChangeExecution {
   private long matched;
 
   /** The new values for each row of a target, by row key, in the order of the source. */
-  private record TargetRows(Target target, TableWriter writer, Map<Bytes, Object[]> rows) {}
+  private record TargetRows(Target target, StatementWriter writer, Map<Bytes, Object[]> rows) {}
 
   ChangeExecution(StatementContext context, Change plan) {
     this.context = context;
     this.plan = plan;
-    StatementWriters writers = new StatementWriters(context);
+
     for (Target target : plan.targets()) {
       context.redaction().onRowsOf(target.table().tableName());
-      targets.add(new TargetRows(target, writers.of(target.table()), new LinkedHashMap<>()));
+      targets.add(
+          new TargetRows(
+              target, new StatementWriter(context, target.table()), new LinkedHashMap<>()));
     }
   }
 
@@ -84,7 +87,9 @@ final class ChangeExecution {
   }
 
   private static boolean refersTo(Target child, Target parent) {
-    return ForeignKeyReferences.children(parent.table()).contains(child.table().tableName());
+    TableName name = parent.table().tableName();
+    return !child.table().tableName().equals(name)
+        && child.table().enforcedKeys().stream().anyMatch(key -> key.parent().equals(name));
   }
 
   /** Runs the source without locks, and returns the keys of a target's rows. */
@@ -134,14 +139,15 @@ final class ChangeExecution {
   }
 
   private void write(TargetRows target) {
-    TableWriter writer = target.writer();
+    StatementWriter writer = target.writer();
     RowUpdater updater =
         target.target().inputs().isEmpty()
             ? null
             : new RowUpdater(context, writer, target.target().inputs());
     List<Bytes> keys = List.copyOf(target.rows().keySet());
-    for (int from = 0; from < keys.size(); from += TableWriter.BATCH_ROWS) {
-      List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + TableWriter.BATCH_ROWS));
+    for (int from = 0; from < keys.size(); from += StatementWriter.BATCH_ROWS) {
+      List<Bytes> batch =
+          keys.subList(from, Math.min(keys.size(), from + StatementWriter.BATCH_ROWS));
       writer.lock(batch);
       for (Bytes key : batch) {
         Optional<KeyedRow> row = writer.find(key);
@@ -158,7 +164,8 @@ final class ChangeExecution {
     }
   }
 
-  private void update(TableWriter writer, RowUpdater updater, KeyedRow before, Object[] values) {
+  private void update(
+      StatementWriter writer, RowUpdater updater, KeyedRow before, Object[] values) {
     matched++;
     Optional<KeyedRow> after = updater.changed(before, values);
     if (after.isPresent()
@@ -168,7 +175,7 @@ final class ChangeExecution {
     }
   }
 
-  private boolean warnIfDuplicate(TableWriter writer, KeyedRow before, KeyedRow after) {
+  private boolean warnIfDuplicate(StatementWriter writer, KeyedRow before, KeyedRow after) {
     List<Bytes> gained = new ArrayList<>(writer.batch().uniqueKeys(after));
     gained.removeAll(writer.batch().uniqueKeys(before));
     for (Bytes key : gained) {
@@ -180,7 +187,7 @@ final class ChangeExecution {
     return false;
   }
 
-  private static RuntimeException moved(TableWriter writer) {
+  private static RuntimeException moved(StatementWriter writer) {
     return SqlError.UNSUPPORTED.exception(
         "The statement updates a row of table %s whose primary key it has already changed through a cascade or another alias. Use separate statements.",
         writer.schema().tableName());

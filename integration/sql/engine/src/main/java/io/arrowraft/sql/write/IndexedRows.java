@@ -1,8 +1,8 @@
 package io.arrowraft.sql.write;
 
-import io.arrowraft.client.internal.table.IndexHandle;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.row.IndexHandle;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.session.TableReads;
 import io.arrowraft.table.TableName;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.write;
 
-import io.arrowraft.spark.types.SparkTypes;
-import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.RowStream;
@@ -59,7 +59,7 @@ final class IngestedRows {
             "The input has two columns named %s. Rename or omit one.", field.name());
       }
       given[positions[i]] = true;
-      types[i] = SparkTypes.toSpark(column.type()).asNullable();
+      types[i] = SqlTable.valueTypeOf(column).asNullable();
       int ordinal = i;
       conversions[i] =
           SQLConf.withExistingConf(settings, () -> conversion(ordinal, field.dataType(), column));

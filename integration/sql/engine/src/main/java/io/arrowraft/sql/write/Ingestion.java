@@ -1,13 +1,13 @@
 package io.arrowraft.sql.write;
 
+import io.arrowraft.catalog.row.TableWriteBatch;
+import io.arrowraft.catalog.stage.StageWriter;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.table.StageWriter;
-import io.arrowraft.client.internal.table.TableWriteBatch;
-import io.arrowraft.spark.catalog.ddl.CreateTableTranslator;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.TableProperty;
+import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.TaskWriter;
 import io.arrowraft.sql.error.SqlError;
@@ -24,13 +24,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.types.StructType;
 
 /**
  * Bulk ingestion: writes a stream of rows to a table atomically. The rows of a new, replaced or
  * empty table are staged under a new table id, which is then published. Other rows are added in a
- * transaction, which is a distributed one if they are many and have no foreign keys to check.
+ * transaction, which is a distributed one if they are many.
  */
 public final class Ingestion implements SqlCommand {
   /** Publishing staged rows blocks the table's writers, which a small append should not do. */
@@ -96,7 +97,7 @@ public final class Ingestion implements SqlCommand {
         require(context, Privilege.INSERT, name);
         TableSchema target = catalog.existingTable(name);
         IngestedRows input = new IngestedRows(context, target, schema, rows);
-        insert(context, new StatementWriters(context).of(target), input);
+        insert(context, new StatementWriter(context, target), input);
         return new UpdateResult(input.count(), input.count(), 0);
       }
     };
@@ -134,12 +135,11 @@ public final class Ingestion implements SqlCommand {
 
   private long create(
       StatementContext context, TikvCluster cluster, TableName name, Optional<TableSchema> old) {
-    ForeignKeyReferences references = new ForeignKeyReferences(context);
+
     if (old.isPresent()) {
       require(context, Privilege.DROP, name);
-      references.requireUnreferenced(old.get(), "replace", List.of());
     }
-    Map<String, String> properties = references.propertiesOfNewTable(name);
+    Map<String, String> properties = new TreeMap<>();
     if (!primaryKey.isEmpty()) {
       properties.put(TableProperty.PRIMARY_KEY.key(), String.join(",", primaryKey));
     }
@@ -161,11 +161,15 @@ public final class Ingestion implements SqlCommand {
 
   private long append(StatementContext context, TikvCluster cluster, TableSchema target) {
     IngestedRows input = new IngestedRows(context, target, schema, rows);
-    TableWriter writer = new StatementWriters(context).of(target);
-    boolean checksKeys =
-        !ForeignKeyReferences.enforcedKeys(target).isEmpty()
-            && ForeignKeyReferences.areChecked(context);
-    if (checksKeys || input.fitsIn(SMALL_INPUT_BYTES)) {
+    StatementWriter writer = new StatementWriter(context, target);
+    // A distributed transaction always checks foreign keys, and does not see all of its own rows.
+    boolean needsSession =
+        target.enforcedKeys().stream()
+            .anyMatch(
+                key ->
+                    key.parent().equals(target.tableName())
+                        || !context.session().checksForeignKeys());
+    if (needsSession || input.fitsIn(SMALL_INPUT_BYTES)) {
       insert(context, writer, input);
       return input.count();
     }
@@ -181,10 +185,10 @@ public final class Ingestion implements SqlCommand {
     return input.count();
   }
 
-  private static void insert(StatementContext context, TableWriter writer, IngestedRows input) {
+  private static void insert(StatementContext context, StatementWriter writer, IngestedRows input) {
     RowInserter inserter = new RowInserter(context, writer, OnDuplicate.FAIL, null);
     for (boolean more = true; more; ) {
-      more = input.forEach(TableWriter.BATCH_ROWS, inserter::add);
+      more = input.forEach(StatementWriter.BATCH_ROWS, inserter::add);
       inserter.flush();
     }
   }
@@ -192,7 +196,12 @@ public final class Ingestion implements SqlCommand {
   private static void stage(StatementContext context, StagedRows staged, IngestedRows input) {
     context.reserve(BULK_MEMORY_BYTES);
     StageWriter writer =
-        context.engine().client().tables().stageWriter(staged.target().state(), STAGE_BUFFER_BYTES);
+        context
+            .engine()
+            .client()
+            .tables()
+            .stages()
+            .stageWriter(staged.target().state(), STAGE_BUFFER_BYTES);
     input.forEach(Long.MAX_VALUE, row -> context.await(writer.add(row)));
     staged.seal(context.await(writer.finish()));
     context.checkCancelled();

@@ -1,10 +1,10 @@
 package io.arrowraft.sql.write;
 
-import io.arrowraft.client.internal.table.KeyedRow;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.row.KeyedRow;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.types.CatalystValues;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.WritePlan.ColumnInput;
 import io.arrowraft.sql.plan.WritePlan.Insert;
@@ -35,7 +35,7 @@ final class InsertExecution {
   private final QueryRouter queries;
   private final StatementContext context;
   private final TableSchema table;
-  private final TableWriter writer;
+  private final StatementWriter writer;
   private final RowInserter inserter;
 
   /** For an upsert, the origin of each buffered row. */
@@ -50,7 +50,7 @@ final class InsertExecution {
     this.queries = queries;
     this.context = context;
     this.table = plan.table();
-    this.writer = new StatementWriters(context).of(table);
+    this.writer = new StatementWriter(context, table);
     this.inserter = new RowInserter(context, writer, plan.onDuplicate(), this::update);
   }
 
@@ -85,7 +85,7 @@ final class InsertExecution {
       try (RowStream rows = queries.execute(source.query(), statement.parameters(), context)) {
         while (readRow(statement, source, rows)) {
           if (plan.streaming()
-              && (inserter.buffered() == TableWriter.BATCH_ROWS
+              && (inserter.buffered() == StatementWriter.BATCH_ROWS
                   || bufferedBytes > STREAMING_BUFFER_BYTES)) {
             inserter.flush();
             context.release(bufferedBytes);

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.write;
 
-import io.arrowraft.spark.types.SparkValues;
+import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.WritePlan.ColumnInput;
 import io.arrowraft.table.ColumnValue;

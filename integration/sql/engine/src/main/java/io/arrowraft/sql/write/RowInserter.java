@@ -1,8 +1,8 @@
 package io.arrowraft.sql.write;
 
+import io.arrowraft.catalog.row.KeyedRow;
+import io.arrowraft.catalog.row.TableWriteBatch;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.table.KeyedRow;
-import io.arrowraft.client.internal.table.TableWriteBatch;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -39,7 +39,7 @@ final class RowInserter {
   }
 
   private final StatementContext context;
-  private final TableWriter writer;
+  private final StatementWriter writer;
   private final TableWriteBatch batch;
   private final TableSchema table;
   private final OnDuplicate onDuplicate;
@@ -57,7 +57,7 @@ final class RowInserter {
 
   /** Creates an inserter. {@code upsert} is null unless duplicates are updated. */
   RowInserter(
-      StatementContext context, TableWriter writer, OnDuplicate onDuplicate, Upsert upsert) {
+      StatementContext context, StatementWriter writer, OnDuplicate onDuplicate, Upsert upsert) {
     this.context = context;
     this.writer = writer;
     this.batch = writer.batch();

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.write;
 
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.session.StatementContext;
@@ -114,8 +114,9 @@ record SourceConflicts(StatementContext context, TableName table) {
     List<TableReads.Read> reads = context.reads().ofEarlierStatements().of(table);
     List<Bytes> keys = List.copyOf(rowKeys);
     Map<Bytes, TransactionalReader> first = new HashMap<>();
-    for (int from = 0; from < keys.size(); from += TableWriter.BATCH_ROWS) {
-      List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + TableWriter.BATCH_ROWS));
+    for (int from = 0; from < keys.size(); from += StatementWriter.BATCH_ROWS) {
+      List<Bytes> batch =
+          keys.subList(from, Math.min(keys.size(), from + StatementWriter.BATCH_ROWS));
       Map<String, IndexedRows> indexes = new HashMap<>();
       for (TableReads.Read read : reads) {
         Stream<Bytes> covered =

@@ -5,13 +5,11 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnValue;
-import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.evaluation.CompiledExpression;
 import io.arrowraft.table.evaluation.WriteContext;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.util.List;
 import java.util.UUID;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
@@ -25,16 +23,8 @@ final class StatementTime {
 
   private StatementTime() {}
 
-  /** Returns the time for a timestamp column. */
-  static Object of(StatementContext context, TableSchema table, Column column) {
-    Instant now = now(context, table, column);
-    return column.type().kind() == DataType.Kind.TIMESTAMP_NTZ
-        ? LocalDateTime.ofInstant(now, context.session().timeZone())
-        : now;
-  }
-
-  private static Instant now(StatementContext context, TableSchema table, Column column) {
-    Integer digits = DeclaredType.of(table, column).timePrecision();
+  private static Instant now(StatementContext context, Column column) {
+    Integer digits = DeclaredType.of(column).timePrecision();
     long micros = context.startMicros();
     return DateTimeUtils.microsToInstant(
         digits == null ? micros : micros - micros % MICROS_PER_UNIT[digits]);
@@ -57,7 +47,7 @@ final class StatementTime {
             ? zoned.operand()
             : given.expression();
     return CompiledExpression.of(formula.inTimeZone(context.session().timeZone()), List.of())
-        .evaluate(new Object[0], new WriteContext(now(context, table, column), UUID::randomUUID));
+        .evaluate(new Object[0], new WriteContext(now(context, column), UUID::randomUUID));
   }
 
   private static boolean readsClock(RowExpression node) {

@@ -2,7 +2,7 @@
  * Applies DML and bulk ingestion to tables, and enforces foreign keys.
  *
  * <p>Read {@code WriteExecutor}, then {@code InsertExecution} with {@code RowInserter}, and {@code
- * ChangeExecution}. They change rows through a {@code TableWriter}, which calls the {@code
+ * ChangeExecution}. They change rows through a {@code StatementWriter}, which calls the {@code
  * ForeignKeyEnforcer}. {@code Ingestion} loads streams of rows, and {@code ForeignKeyReferences} is
  * maintained by DDL.
  *

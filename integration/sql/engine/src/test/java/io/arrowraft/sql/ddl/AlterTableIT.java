@@ -46,7 +46,7 @@ class AlterTableIT {
               PRIMARY KEY (`id`),
               UNIQUE KEY `by_d` (`d`),
               KEY `ab` (`name`)
-            ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_0900_bin COMMENT='c'""");
+            ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_0900_ai_ci COMMENT='c'""");
   }
 
   @Test
@@ -338,5 +338,21 @@ class AlterTableIT {
       assertThat(session.rows("SELECT * FROM t"))
           .containsExactly("2020-01-01 00:00:01|2020-01-01 00:00:00.7");
     }
+  }
+
+  @Test
+  void changesNothingIfTheNewNameIsTaken() {
+    sql.run("CREATE TABLE r (id INT PRIMARY KEY, o INT)", "CREATE TABLE b (id INT)");
+    sql.fails(SqlError.TABLE_EXISTS, "ALTER TABLE r DROP COLUMN o, RENAME TO b");
+    assertThat(sql.rows("SELECT o FROM r")).isEmpty();
+  }
+
+  @Test
+  void rejectsAForeignKeyThatWouldChangeAGeneratedColumn() {
+    sql.run(
+        "CREATE TABLE p (id INT PRIMARY KEY)", "CREATE TABLE c (a INT, g INT AS (a + 1) STORED)");
+    sql.fails(
+        SqlError.INVALID_FOREIGN_KEY,
+        "ALTER TABLE c ADD FOREIGN KEY (g) REFERENCES p (id) ON DELETE SET NULL");
   }
 }

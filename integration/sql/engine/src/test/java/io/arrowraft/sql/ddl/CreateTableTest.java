@@ -81,16 +81,16 @@ class CreateTableTest {
               "double",
               "double",
               "boolean",
-              "varchar(3)",
-              "string",
+              "varchar(3) collate UNICODE_CI_AI",
+              "string collate UNICODE_CI_AI",
               "binary",
               "timestamp_ntz",
               "timestamp",
               "interval hour to second",
               "smallint",
-              "string",
+              "string collate UNICODE_CI_AI",
               "variant",
-              "string");
+              "string collate UNICODE_CI_AI");
     }
   }
 
@@ -119,16 +119,6 @@ class CreateTableTest {
             "`t_chk_2`");
   }
 
-  @Test
-  void appliesACollationUnlessAKeyUsesTheColumn() {
-    sql.run(
-        "CREATE TABLE t (k VARCHAR(5) COLLATE utf8mb4_general_ci PRIMARY KEY, v VARCHAR(5) COLLATE utf8mb4_general_ci)");
-    assertThat(sql.rows("SHOW WARNINGS")).singleElement().asString().contains("Column k");
-    sql.run("INSERT INTO t VALUES ('a', 'a')");
-
-    assertThat(sql.rows("SELECT k = 'A', v = 'A' FROM t")).containsExactly("false|true");
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -142,7 +132,7 @@ class CreateTableTest {
         "CREATE TABLE t (a DECIMAL(65, 30))",
         "CREATE TABLE t (a FLOAT(7, 2))",
         "CREATE TABLE t (a TEXT, FULLTEXT KEY (a))",
-        "CREATE TABLE t (a TEXT, UNIQUE KEY (a(10)))",
+        "CREATE TABLE t (a TEXT, PRIMARY KEY (a(10)))",
         "CREATE TABLE t (a INT, KEY ((a + 1)))",
         "CREATE TABLE t (a TEXT, CHECK (length(a) < 5))",
         "CREATE TABLE t (a STRING, CONSTRAINT c CHECK (length(a) < 5)) PARTITIONED BY (a)",

@@ -58,23 +58,25 @@ class RestoreTableStatementIT {
   }
 
   @Test
-  void restoresTablesWithForeignKeysOnlyWithoutChecksAndKeepsThemEnforced() {
+  void restoresTablesWithForeignKeysOnlyIfNoRowLosesItsParent() {
+    String early = now();
     sql.run(
         "CREATE TABLE c (id INT PRIMARY KEY, t INT, FOREIGN KEY (t) REFERENCES t (id))",
-        "INSERT INTO c VALUES (1, 1)");
+        "INSERT INTO t VALUES (3, 'c')",
+        "INSERT INTO c VALUES (1, 3)");
     String before = now();
-    sql.fails(SqlError.ROW_IS_REFERENCED, "CALL system.restore_table('t', " + before + ")");
-    sql.run("DROP TABLE c");
-    sql.fails(SqlError.ROW_IS_REFERENCED, "CALL system.restore_table('c', " + before + ")");
+    sql.fails(SqlError.NO_REFERENCED_ROW, "CALL system.restore_table('t', " + early + ")");
+    sql.run("DROP TABLE c", "DELETE FROM t WHERE id = 3");
+    sql.fails(SqlError.NO_REFERENCED_ROW, "CALL system.restore_table('c', " + before + ")");
 
     sql.rows("CALL system.restore_table('c', " + before + ", 'copy')");
     sql.run("INSERT INTO copy VALUES (2, 99)", "SET foreign_key_checks = 0");
     sql.rows("CALL system.restore_table('c', " + before + ")");
-    sql.rows("CALL system.restore_table('t', " + before + ")");
     sql.run("SET foreign_key_checks = 1");
+    sql.rows("CALL system.restore_table('t', " + before + ")");
 
     sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO c VALUES (2, 99)");
-    sql.fails(SqlError.ROW_IS_REFERENCED, "DELETE FROM t WHERE id = 1");
+    sql.fails(SqlError.ROW_IS_REFERENCED, "DELETE FROM t WHERE id = 3");
   }
 
   @Test

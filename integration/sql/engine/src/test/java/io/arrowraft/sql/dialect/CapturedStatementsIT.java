@@ -69,7 +69,7 @@ class CapturedStatementsIT {
 
   @Test
   void agreesWithMariaDbExceptForTheListedStatements() throws Exception {
-    MariaDbServer server = MariaDbServer.shared();
+    ReferenceServer server = ReferenceServer.mariaDb();
     List<Captured> statements = read();
     List<Callable<Void>> replays = new ArrayList<>();
     for (String database : DATABASES.keySet()) {
@@ -136,7 +136,7 @@ class CapturedStatementsIT {
     return statements;
   }
 
-  private Void replay(MariaDbServer server, String database, List<Captured> statements)
+  private Void replay(ReferenceServer server, String database, List<Captured> statements)
       throws SQLException {
     try (TestSession admin = SqlFixture.session()) {
       admin.run("CREATE DATABASE " + database);
@@ -158,7 +158,7 @@ class CapturedStatementsIT {
     return null;
   }
 
-  private void compareTables(MariaDbServer server, String database) throws SQLException {
+  private void compareTables(ReferenceServer server, String database) throws SQLException {
     try (TestSession ours = SqlFixture.session(SqlFixture.engine(), Dialect.MYSQL, database);
         Connection theirs = server.connect(database)) {
       for (List<Object> table : ComparedOutcome.of(theirs, "SHOW TABLES").rows()) {

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.dialect;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlError;
@@ -58,7 +58,7 @@ class MysqlExpressionsIT {
 
   @BeforeAll
   static void createTable() throws Exception {
-    MariaDbServer server = MariaDbServer.shared();
+    ReferenceServer server = ReferenceServer.mariaDb();
     ours = SqlFixture.session();
     reference = server.connect(ours.namespace());
     for (String sql : SETUP) {

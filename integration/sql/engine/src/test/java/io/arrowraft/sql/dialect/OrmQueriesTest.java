@@ -43,7 +43,7 @@ class OrmQueriesTest {
   void likeFollowsTheCollationOfItsColumn() {
     try (TestSession sql = SqlFixture.session()) {
       sql.run(
-          "CREATE TABLE t (ai TEXT COLLATE utf8mb4_0900_ai_ci, ci TEXT COLLATE utf8mb4_0900_as_ci, plain TEXT)",
+          "CREATE TABLE t (ai TEXT COLLATE utf8mb4_0900_ai_ci, ci TEXT COLLATE utf8mb4_0900_as_ci, plain TEXT COLLATE utf8mb4_0900_bin)",
           "INSERT INTO t VALUES ('Émma', 'Émma', 'Émma')");
 
       assertThat(

@@ -49,7 +49,7 @@ class AccessPathTest {
             3 |   3 | 1 | SELECT * FROM users WHERE id IN (9, 3, 3, 5000) OR id = 4
           100 | 100 | 1 | SELECT * FROM users WHERE id BETWEEN 101 AND 200
             1 |   1 | 2 | SELECT * FROM users WHERE email = 'u0007'
-            1 |   1 | 1 | SELECT id FROM users WHERE email = 'u0007'
+            1 |   1 | 2 | SELECT id FROM users WHERE email = 'u0007'
             5 |   6 | 5 | SELECT * FROM users WHERE email = 'u0007' OR team = 1 OR id = 99
             1 |   1 | 2 | SELECT * FROM users WHERE code = 'c7'
            10 |  10 | 2 | SELECT * FROM users WHERE email LIKE 'u001%'

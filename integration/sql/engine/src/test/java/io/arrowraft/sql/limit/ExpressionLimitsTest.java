@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.dialect.DialectRules;
@@ -362,7 +362,7 @@ final class ExpressionLimitsTest {
         SqlError.UNSUPPORTED,
         "SELECT 'a' LIKE ANY (CAST('ax' RLIKE " + NESTED_COUNTS + " AS STRING))");
     sql.fails(
-        SqlError.INVALID_DEFINITION,
+        SqlError.INVALID_ARGUMENT,
         "ALTER TABLE t ADD CONSTRAINT c CHECK (s RLIKE " + NESTED_COUNTS + ")");
     try (TestSession mysql = session(Dialect.MYSQL)) {
       mysql.fails(SqlError.INVALID_ARGUMENT, "SELECT 'ax' REGEXP " + NESTED_COUNTS);

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.route;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.testing.TestSession;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

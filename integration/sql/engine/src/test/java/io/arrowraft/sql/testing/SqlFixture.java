@@ -63,7 +63,7 @@ public final class SqlFixture {
   public static String newNamespace() {
     String name = "db" + NAMESPACES.incrementAndGet();
     var client = ENGINE.context().client();
-    client.await(client.tables().createNamespace(name));
+    client.await(client.tables().namespaces().create(name));
     return name;
   }
 

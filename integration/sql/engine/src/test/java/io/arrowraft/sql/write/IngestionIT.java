@@ -103,7 +103,7 @@ final class IngestionIT extends WriteFixture {
                   SqlError.CHECK_VIOLATED,
                   Mode.APPEND,
                   followedBy(rows(first, first + 50, WIDE), 500)))
-          .endsWith("(row 51)");
+          .contains("refers to (id) = (50)");
       fails(SqlError.DUPLICATE_KEY, Mode.APPEND, followedBy(rows(first, first + 50, WIDE), 1));
       assertThat(ingest(Mode.APPEND, rows(first, first + 50, WIDE))).isEqualTo(50);
     }

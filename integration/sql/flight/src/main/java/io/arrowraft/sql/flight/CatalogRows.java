@@ -1,6 +1,6 @@
 package io.arrowraft.sql.flight;
 
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.metadata.CatalogReader;
 import io.arrowraft.sql.metadata.TableKey;
 import io.arrowraft.sql.session.StatementContext;

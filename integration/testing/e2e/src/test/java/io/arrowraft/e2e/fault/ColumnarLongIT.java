@@ -2,16 +2,11 @@ package io.arrowraft.e2e.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.OutcomeUnknownException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting;
-import io.arrowraft.client.internal.coprocessor.ReplicaRouting.Replica;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
@@ -25,6 +20,11 @@ import io.arrowraft.coprocessor.read.ReadRequest;
 import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
+import io.arrowraft.kv.coprocessor.ReplicaRouting.Replica;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
@@ -141,7 +141,8 @@ class ColumnarLongIT {
         client.tables().handle(client.await(client.tables().createTable(definition)));
     var rows =
         LongStream.range(0, ACCOUNTS).mapToObj(id -> table.row(2 * id, OPENING, "n" + id % 9));
-    client.await(table.importRows(rows.iterator(), ImportOptions.defaults(), done -> {}), TIMEOUT);
+    client.await(
+        table.bulk().importRows(rows.iterator(), ImportOptions.defaults(), done -> {}), TIMEOUT);
   }
 
   private TableHandle table() {
@@ -202,7 +203,7 @@ class ColumnarLongIT {
       var column =
           new TableDefinition.ColumnDefinition(
               "added" + round, DataType.BIGINT, true, Optional.of(round));
-      client.await(client.tables().addColumn(TABLE, column), TIMEOUT);
+      client.await(client.tables().alter().addColumn(TABLE, column), TIMEOUT);
     }
     ServerNode victim = cluster.stores().get((int) (round % cluster.stores().size()));
     victim.kill();

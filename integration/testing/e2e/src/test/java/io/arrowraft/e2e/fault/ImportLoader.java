@@ -1,12 +1,12 @@
 package io.arrowraft.e2e.fault;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.RoutingException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.kv.bulk.ImportOptions;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.util.Iterator;
@@ -53,13 +53,15 @@ final class ImportLoader {
       TableHandle table = client.await(client.tables().open(TABLE));
       long count =
           client.await(
-              table.importRows(
-                  rows(table),
-                  options,
-                  progress -> {
-                    System.out.println(PROGRESS + progress);
-                    System.out.flush();
-                  }),
+              table
+                  .bulk()
+                  .importRows(
+                      rows(table),
+                      options,
+                      progress -> {
+                        System.out.println(PROGRESS + progress);
+                        System.out.flush();
+                      }),
               TIMEOUT);
       System.out.println(DONE + count);
     }

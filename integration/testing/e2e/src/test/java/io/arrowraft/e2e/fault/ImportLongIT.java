@@ -2,17 +2,17 @@ package io.arrowraft.e2e.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;

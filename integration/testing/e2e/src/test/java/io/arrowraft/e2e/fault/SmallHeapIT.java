@@ -3,11 +3,11 @@ package io.arrowraft.e2e.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.RoutingException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,12 +123,14 @@ class SmallHeapIT extends JavaDataFrameSuiteBase {
     TableHandle table = client.await(client.tables().open("shop.visits"));
     String agent = "a long name of a browser ".repeat(11);
     client.await(
-        table.load(
-            LongStream.range(0, VISITORS)
-                .mapToObj(id -> table.row(id, agent + "visitor " + id))
-                .iterator(),
-            LoadOptions.defaults(),
-            loaded -> {}),
+        table
+            .bulk()
+            .load(
+                LongStream.range(0, VISITORS)
+                    .mapToObj(id -> table.row(id, agent + "visitor " + id))
+                    .iterator(),
+                LoadOptions.defaults(),
+                loaded -> {}),
         TIMEOUT);
   }
 }

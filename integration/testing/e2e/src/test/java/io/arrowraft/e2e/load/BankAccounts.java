@@ -1,10 +1,10 @@
 package io.arrowraft.e2e.load;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TransactionalReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

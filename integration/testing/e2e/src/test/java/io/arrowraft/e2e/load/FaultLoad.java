@@ -1,8 +1,8 @@
 package io.arrowraft.e2e.load;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

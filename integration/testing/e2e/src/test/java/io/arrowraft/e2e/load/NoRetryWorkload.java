@@ -1,10 +1,10 @@
 package io.arrowraft.e2e.load;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.CasResult;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.OptimisticTransaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

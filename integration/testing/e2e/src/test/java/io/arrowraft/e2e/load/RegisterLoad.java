@@ -1,8 +1,8 @@
 package io.arrowraft.e2e.load;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.CasResult;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -1,7 +1,7 @@
 package io.arrowraft.e2e.load;
 
 import com.google.protobuf.TextFormat;
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.pd.client.StoreInfo;

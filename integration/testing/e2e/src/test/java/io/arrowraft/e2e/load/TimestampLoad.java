@@ -1,7 +1,7 @@
 package io.arrowraft.e2e.load;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.keys.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;

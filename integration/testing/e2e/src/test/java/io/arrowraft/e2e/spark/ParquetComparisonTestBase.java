@@ -1,7 +1,7 @@
 package io.arrowraft.e2e.spark;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;

@@ -1,14 +1,14 @@
 package io.arrowraft.e2e.spark;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -119,10 +119,12 @@ final class RandomIndexedTable {
     TableHandle table =
         client.tables().handle(client.await(client.tables().createTable(definition.build())));
     client.await(
-        table.load(
-            IntStream.range(0, ROWS).mapToObj(i -> table.row(values(i))).iterator(),
-            LoadOptions.defaults(),
-            loaded -> {}));
+        table
+            .bulk()
+            .load(
+                IntStream.range(0, ROWS).mapToObj(i -> table.row(values(i))).iterator(),
+                LoadOptions.defaults(),
+                loaded -> {}));
     long id = table.schema().tableId();
     Set<Bytes> splits = new TreeSet<>();
     for (KeyRange range :

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.SchemaStep;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.change.SchemaStep;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

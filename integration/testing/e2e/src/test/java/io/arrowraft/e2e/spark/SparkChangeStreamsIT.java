@@ -2,8 +2,8 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
@@ -125,13 +125,14 @@ class SparkChangeStreamsIT extends StreamingTestBase {
     put(table, 1L, 10L, "a");
     StreamingQuery query = collect(writer(feed(table)));
     query.processAllAvailable();
-    alter(client.tables().dropColumn(table, "x"));
+    alter(client.tables().alter().dropColumn(table, "x"));
     put(table, 2L, 20L);
     assertFails(query::processAllAvailable, "olumn x of table " + table);
     put(table, 3L, 30L);
     logBatchAndCrash(feed(table));
 
-    alter(client.tables().addColumn(table, new ColumnDefinition("y", DataType.BIGINT, true)));
+    alter(
+        client.tables().alter().addColumn(table, new ColumnDefinition("y", DataType.BIGINT, true)));
     put(table, 4L, 40L, 4L);
     assertThat(resume(feed(table)))
         .containsExactly("2 20 null insert", "3 30 null insert", "4 40 4 insert");
@@ -166,6 +167,7 @@ class SparkChangeStreamsIT extends StreamingTestBase {
     alter(
         client
             .tables()
+            .alter()
             .edit(
                 table,
                 List.of(
@@ -200,7 +202,7 @@ class SparkChangeStreamsIT extends StreamingTestBase {
     String table = keyedTable();
     put(table, 1L, 10L);
     resume(feed(table));
-    alter(client.tables().truncate(table));
+    alter(client.tables().alter().truncate(table));
     assertFails(() -> resume(feed(table)), "was truncated, replaced or re-created");
     assertThat(lastBatch()).isZero();
   }
@@ -220,7 +222,11 @@ class SparkChangeStreamsIT extends StreamingTestBase {
     String table = create(counters(newName()).column("m", DataType.INTEGER).primaryKey("id"));
     StreamingQuery query = collect(writer(feed(table)));
     query.processAllAvailable();
-    alter(client.tables().edit(table, List.of(new SchemaEdit.WidenColumn("m", DataType.BIGINT))));
+    alter(
+        client
+            .tables()
+            .alter()
+            .edit(table, List.of(new SchemaEdit.WidenColumn("m", DataType.BIGINT))));
     put(table, 1L, 10L, 1L << 40);
     assertFails(query::processAllAvailable, "olumn m of table " + table);
     assertThat(resume(feed(table))).containsExactly("1 10 1099511627776 insert");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.e2e.SharedTestCluster;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
@@ -169,7 +169,7 @@ class SparkChangesIT extends JavaDataFrameSuiteBase {
   void rejectsInvalidChangeRangesWithRemedy() {
     upsert(1, "ink");
     long before = now();
-    client.await(client.await(client.tables().truncate(TABLE)).done());
+    client.await(client.await(client.tables().alter().truncate(TABLE)).done());
     long after = now();
     assertThatThrownBy(() -> changes("FROM VERSION " + before + " TO VERSION " + after))
         .hasMessageContaining("was truncated, replaced or re-created")

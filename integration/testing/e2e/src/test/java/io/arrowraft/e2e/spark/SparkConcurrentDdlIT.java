@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.arrowraft.catalog.stage.StageWriter;
+import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.table.StageWriter;
-import io.arrowraft.client.internal.table.TableStage;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
@@ -100,7 +100,7 @@ class SparkConcurrentDdlIT extends ConcurrentCasesTestBase {
         table,
         () -> {
           SchemaEdit move = new SchemaEdit.MoveColumn("payer", Optional.of("payee"));
-          client.await(client.tables().edit(table, List.of(move)));
+          client.await(client.tables().alter().edit(table, List.of(move)));
           // Loading the table makes the connector's client in this JVM see the new schema.
           ConditionPoller.awaitCondition(
               "the new column order",
@@ -133,7 +133,8 @@ class SparkConcurrentDdlIT extends ConcurrentCasesTestBase {
 
   private void truncated() {
     String table = table("truncated", true);
-    DURING.put(table, () -> client.await(client.await(client.tables().truncate(table)).done()));
+    DURING.put(
+        table, () -> client.await(client.await(client.tables().alter().truncate(table)).done()));
     assertFails(insert("OVERWRITE", table, "'p'"), "TIKV_CONFLICT", table);
     assertRows("SELECT id FROM c." + table);
   }
@@ -143,8 +144,8 @@ class SparkConcurrentDdlIT extends ConcurrentCasesTestBase {
     DURING.put(
         table,
         () -> {
-          TableStage stage = client.await(client.tables().stageLike(schema(table)));
-          StageWriter writer = client.tables().stageWriter(stage.state(), 1 << 20);
+          TableStage stage = client.await(client.tables().stages().stageLike(schema(table)));
+          StageWriter writer = client.tables().stages().stageWriter(stage.state(), 1 << 20);
           client.await(writer.add(9L, "from", "to"));
           client.await(stage.seal(client.await(writer.finish())));
           client.await(stage.replaceIfEmpty());

@@ -2,11 +2,11 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.e2e.spark.RandomQueries.Operator;
 import io.arrowraft.e2e.spark.RandomQueries.Query;
+import io.arrowraft.kv.region.KeySpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -217,7 +217,7 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
         client().tables().handle(client().await(client().tables().createTable(table.definition())));
     client().await(client().split(KeySpace.TRANSACTIONAL, List.of(handle.rowKey((long) ROWS))));
     var rows = LongStream.range(0, ROWS).mapToObj(id -> handle.row(table.row(2 * id, random)));
-    client().await(handle.load(rows.iterator(), LoadOptions.defaults(), loaded -> {}));
+    client().await(handle.bulk().load(rows.iterator(), LoadOptions.defaults(), loaded -> {}));
     timestamps.clear();
   }
 

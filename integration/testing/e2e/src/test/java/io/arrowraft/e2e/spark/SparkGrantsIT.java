@@ -3,9 +3,9 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.UserAccount;
-import io.arrowraft.client.internal.table.UserAccount.Grant;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.user.UserAccount;
+import io.arrowraft.catalog.user.UserAccount.Grant;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;

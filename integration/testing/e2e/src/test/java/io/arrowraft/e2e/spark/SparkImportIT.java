@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.keys.Timestamp;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +167,8 @@ class SparkImportIT extends ConcurrentCasesTestBase {
   private void concurrentAlterTable() {
     empty("altered");
     MEANWHILE.put(
-        "altered", () -> client.await(client.tables().renameColumn("imported.altered", "s", "t")));
+        "altered",
+        () -> client.await(client.tables().alter().renameColumn("imported.altered", "s", "t")));
     assertFails(
         "INSERT OVERWRITE c.imported.altered SELECT id, 'a' FROM range(1) WHERE"
             + " meanwhile('altered')",

@@ -3,10 +3,10 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -235,7 +235,7 @@ class SparkKeyOrderIT extends ParquetComparisonTestBase {
   }
 
   private void create(String key, long seed) {
-    client().await(client().tables().createNamespace(NAMESPACE));
+    client().await(client().tables().namespaces().create(NAMESPACE));
     stored = onCluster(Map.of("pushdown.join-keys", "false", "partition.bytes", "1"));
     stored.conf().set("spark.sql.autoBroadcastJoinThreshold", -1);
     plain = newSession();

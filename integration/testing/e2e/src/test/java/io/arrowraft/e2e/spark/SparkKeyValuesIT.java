@@ -3,9 +3,9 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;

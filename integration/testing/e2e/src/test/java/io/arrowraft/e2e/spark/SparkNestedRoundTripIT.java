@@ -3,12 +3,12 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.backup.Backup;
-import io.arrowraft.backup.BackupListener;
-import io.arrowraft.backup.BackupOptions;
-import io.arrowraft.backup.Restore;
-import io.arrowraft.backup.RestoreOptions;
-import io.arrowraft.backup.RowFormat;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.job.BackupOptions;
+import io.arrowraft.backup.job.RestoreOptions;
+import io.arrowraft.backup.job.RowFormat;
+import io.arrowraft.backup.restore.Restore;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.NestedValues;
 import io.arrowraft.table.TableName;
@@ -60,7 +60,7 @@ class SparkNestedRoundTripIT extends ParquetComparisonTestBase {
   private Stream<DynamicTest> seeds(long defaultFirst, int defaultSeeds, int defaultRows) {
     long first = Long.getLong("nested.seed", defaultFirst);
     int rows = Integer.getInteger("nested.rows", defaultRows);
-    client().await(client().tables().createNamespace(NAMESPACE, Map.of()));
+    client().await(client().tables().namespaces().create(NAMESPACE, Map.of()));
     return LongStream.range(first, first + Integer.getInteger("nested.seeds", defaultSeeds))
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(seed, rows)));
   }

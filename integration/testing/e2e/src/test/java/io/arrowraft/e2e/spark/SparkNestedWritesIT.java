@@ -3,7 +3,7 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
 import java.util.List;
@@ -213,6 +213,7 @@ class SparkNestedWritesIT extends StreamingTestBase {
     alter(
         client
             .tables()
+            .alter()
             .edit(table, List.of(new SchemaEdit.EditField(List.of("l", "element"), wider))));
     sql(
         "UPDATE $t SET l = transform(l, e -> named_struct('v', e.v || 'c', 'c', e.c, 'i', e.i, 'n', e.n))");

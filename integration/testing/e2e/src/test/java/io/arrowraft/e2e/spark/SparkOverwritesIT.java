@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexSchema;
@@ -176,7 +176,8 @@ class SparkOverwritesIT extends ConcurrentCasesTestBase {
   }
 
   private void conflictsWithTruncate(Target t) {
-    t.concurrently(() -> client.await(client.await(client.tables().truncate(t.name)).done()));
+    t.concurrently(
+        () -> client.await(client.await(client.tables().alter().truncate(t.name)).done()));
     t.assertConflict(() -> t.run("INSERT OVERWRITE $t " + READ));
   }
 

@@ -58,8 +58,8 @@ class SparkPlansIT extends SparkClusterTestBase {
                 .getPath())
         .endsWith("-shaded.jar");
     // The plain client and the connector's shaded client coexist on the class path.
-    assertThat(Class.forName("io.arrowraft.spark.shaded.client.internal.AsyncClient"))
-        .isNotEqualTo(io.arrowraft.client.internal.AsyncClient.class);
+    assertThat(Class.forName("io.arrowraft.spark.shaded.catalog.AsyncClient"))
+        .isNotEqualTo(io.arrowraft.catalog.AsyncClient.class);
   }
 
   @Test

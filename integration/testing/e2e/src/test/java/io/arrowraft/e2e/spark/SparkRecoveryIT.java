@@ -3,12 +3,12 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.backup.Backup;
-import io.arrowraft.backup.BackupListener;
-import io.arrowraft.backup.BackupOptions;
-import io.arrowraft.backup.RowFormat;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.job.BackupOptions;
+import io.arrowraft.backup.job.RowFormat;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.recovery.CounterRepair;
 import io.arrowraft.client.Database;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.CounterRepair;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
@@ -74,7 +74,10 @@ class SparkRecoveryIT extends StreamingTestBase {
           "the recovery",
           () -> lacking("accepted", cluster, RECOVERY, "{\"stores\":[" + failed + "]}"));
       await("its end", () -> lacking("\"finished\"", cluster, RECOVERY + "/show", ""));
-      assertThat(new CounterRepair(own.transactions(), own::await).run(table -> {})).isTrue();
+      assertThat(
+              new CounterRepair(own.transactions(), own.tables().records(), own::await)
+                  .run(table -> {}))
+          .isTrue();
 
       softly.assertThatThrownBy(() -> finish(copy("r"))).hasMessageContaining("unsafe recovery");
       softly

@@ -2,15 +2,15 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.bulk.ImportOptions;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.nio.file.Path;
@@ -64,12 +64,14 @@ class SparkReplicasIT extends SparkClusterTestBase {
             .build();
     table = client.tables().handle(client.await(client.tables().createTable(texts)));
     client.await(
-        table.importRows(
-            LongStream.range(0, ROWS)
-                .mapToObj(id -> table.row(id, 1L, "a".repeat(200) + id))
-                .iterator(),
-            ImportOptions.defaults(),
-            done -> {}),
+        table
+            .bulk()
+            .importRows(
+                LongStream.range(0, ROWS)
+                    .mapToObj(id -> table.row(id, 1L, "a".repeat(200) + id))
+                    .iterator(),
+                ImportOptions.defaults(),
+                done -> {}),
         TIMEOUT);
   }
 
@@ -105,10 +107,12 @@ class SparkReplicasIT extends SparkClusterTestBase {
     // Too few rows for a scan to start a build, so the scans that wait below cannot cause one.
     long rows = 1000;
     client.await(
-        eager.importRows(
-            LongStream.range(0, rows).mapToObj(id -> eager.row(id, 2L)).iterator(),
-            ImportOptions.defaults(),
-            done -> {}),
+        eager
+            .bulk()
+            .importRows(
+                LongStream.range(0, rows).mapToObj(id -> eager.row(id, 2L)).iterator(),
+                ImportOptions.defaults(),
+                done -> {}),
         TIMEOUT);
 
     for (String replica : List.of("leader", "follower", "learner")) {

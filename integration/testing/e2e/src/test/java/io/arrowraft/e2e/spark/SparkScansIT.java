@@ -2,9 +2,9 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.table.DataType;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
@@ -51,15 +51,18 @@ class SparkSizesIT extends SparkClusterTestBase {
     cluster()
         .client()
         .await(
-            pages.load(
-                LongStream.range(0, TEXTS)
-                    .mapToObj(
-                        id ->
-                            pages.row(
-                                id, Long.toString(id).repeat(TEXT_BYTES).substring(0, TEXT_BYTES)))
-                    .iterator(),
-                LoadOptions.defaults(),
-                loaded -> {}),
+            pages
+                .bulk()
+                .load(
+                    LongStream.range(0, TEXTS)
+                        .mapToObj(
+                            id ->
+                                pages.row(
+                                    id,
+                                    Long.toString(id).repeat(TEXT_BYTES).substring(0, TEXT_BYTES)))
+                        .iterator(),
+                    LoadOptions.defaults(),
+                    loaded -> {}),
             Duration.ofMinutes(2));
 
     long held = TEXTS * TEXT_BYTES;

@@ -237,19 +237,20 @@ class SparkStreamModelIT extends StreamingTestBase {
   private void addOrDropColumn() {
     var columns = open(source).schema().columns();
     if (columns.size() > 2 && random.nextBoolean()) {
-      alter(client.tables().dropColumn(source, columns.get(2).name()));
+      alter(client.tables().alter().dropColumn(source, columns.get(2).name()));
       needsRestart = true;
     } else {
       alter(
           client
               .tables()
+              .alter()
               .addColumn(source, new ColumnDefinition("c" + nextColumn++, DataType.STRING, true)));
     }
   }
 
   private void renameColumn() {
     String renamed = "n" + nextColumn++;
-    alter(client.tables().renameColumn(source, valueColumn, renamed));
+    alter(client.tables().alter().renameColumn(source, valueColumn, renamed));
     valueColumn = renamed;
   }
 
@@ -263,7 +264,7 @@ class SparkStreamModelIT extends StreamingTestBase {
     if (way == 0) {
       // Truncating an empty table would lose nothing.
       sourceIsLost |= !sourceRows.isEmpty();
-      alter(client.tables().truncate(source));
+      alter(client.tables().alter().truncate(source));
       sourceRows.clear();
       return;
     }

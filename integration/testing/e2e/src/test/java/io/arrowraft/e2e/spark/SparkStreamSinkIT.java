@@ -2,25 +2,21 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
-import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.spark.api.java.function.VoidFunction2;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.DataStreamWriter;
-import org.apache.spark.sql.streaming.StreamingQuery;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -212,26 +208,6 @@ class SparkStreamSinkIT extends StreamingTestBase {
     arrive("1,2");
     finish(once(sums).outputMode("complete").toTable("c." + other));
     assertThat(rows(other)).containsExactly("1 3");
-  }
-
-  @Test
-  void legacyClusterWideCommitMarkerSkipsReplayAndIsThenRemoved() throws Exception {
-    String table = log();
-    arrive("1,1");
-    VoidFunction2<Dataset<Row>, Long> insert = (batch, id) -> batch.writeTo("c." + table).append();
-    StreamingQuery earlier = once(arrivals()).foreachBatch(insert).start();
-    finish(earlier);
-    Bytes key = Bytes.ofUtf8("m/arrowraft/stream/" + earlier.id());
-    client.transact(
-        transaction -> {
-          transaction.put(key, Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(0).array()));
-          return null;
-        });
-
-    forgetLastCommit();
-    append(table, "2,2");
-    assertThat(rows(table)).containsExactly("1 1", "2 2");
-    assertThat(client.await(client.await(client.snapshot()).get(key))).isEmpty();
   }
 
   private DataStreamWriter<Row> update(Dataset<Row> rows) {

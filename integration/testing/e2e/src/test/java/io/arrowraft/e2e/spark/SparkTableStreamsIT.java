@@ -5,17 +5,17 @@ import static org.apache.spark.sql.functions.window;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.region.RegionRequest;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.region.RegionRequest;
 import io.arrowraft.proto.kvrpcpb.DeleteRangeRequest;
 import io.arrowraft.proto.kvrpcpb.DeleteRangeResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -105,7 +105,7 @@ class SparkTableStreamsIT extends StreamingTestBase {
     copy(stream(Map.of("skipChangeCommits", "true")));
     assertThat(rows(sink)).containsExactly("1 1", "2 2", "3 3", "4 4");
 
-    alter(client.tables().truncate(source));
+    alter(client.tables().alter().truncate(source));
     assertFails(() -> copy(stream(Map.of("skipChangeCommits", "true"))), "was truncated");
   }
 
@@ -169,17 +169,19 @@ class SparkTableStreamsIT extends StreamingTestBase {
     CompletableFuture<Void> begun = new CompletableFuture<>();
     CompletableFuture<Void> released = new CompletableFuture<>();
     CompletableFuture<Long> imported =
-        table.importRows(
-            Stream.of(1L, 2L)
-                .map(
-                    id -> {
-                      begun.complete(null);
-                      released.join();
-                      return table.row(id, id);
-                    })
-                .iterator(),
-            ImportOptions.defaults(),
-            done -> {});
+        table
+            .bulk()
+            .importRows(
+                Stream.of(1L, 2L)
+                    .map(
+                        id -> {
+                          begun.complete(null);
+                          released.join();
+                          return table.row(id, id);
+                        })
+                    .iterator(),
+                ImportOptions.defaults(),
+                done -> {});
     FutureTask<T> query = new FutureTask<>(work);
     try {
       client.await(begun);

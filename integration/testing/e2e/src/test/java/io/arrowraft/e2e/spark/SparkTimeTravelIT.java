@@ -3,8 +3,8 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import java.util.List;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -50,7 +50,7 @@ class SparkTimeTravelIT extends SparkClusterTestBase {
         "CREATE TABLE past.past.events (id BIGINT NOT NULL, name STRING)"
             + " TBLPROPERTIES ('primary-key' = 'id')");
     long first = insert(1, "one");
-    client.await(client.await(client.tables().truncate(TABLE)).done());
+    client.await(client.await(client.tables().alter().truncate(TABLE)).done());
     assertThat(spark().table("past.past.events").count()).isZero();
     long second = insert(2, "two");
 

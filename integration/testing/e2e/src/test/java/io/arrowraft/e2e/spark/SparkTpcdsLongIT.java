@@ -2,8 +2,8 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.kv.bulk.ImportOptions;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -83,10 +83,12 @@ class SparkTpcdsLongIT extends ParquetComparisonTestBase {
         client().tables().handle(client().await(client().tables().createTable(table.definition())));
     client()
         .await(
-            handle.importRows(
-                table.rows().stream().map(handle::row).iterator(),
-                ImportOptions.defaults(),
-                done -> {}),
+            handle
+                .bulk()
+                .importRows(
+                    table.rows().stream().map(handle::row).iterator(),
+                    ImportOptions.defaults(),
+                    done -> {}),
             LOAD_TIMEOUT);
     StructType schema = onCluster(Map.of()).table(table.view()).schema();
     String files = directory.resolve(table.view()).toString();

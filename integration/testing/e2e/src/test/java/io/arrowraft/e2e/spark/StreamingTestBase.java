@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.backup.Backup;
-import io.arrowraft.backup.BackupListener;
-import io.arrowraft.backup.BackupOptions;
-import io.arrowraft.backup.Restore;
-import io.arrowraft.backup.RestoreOptions;
+import io.arrowraft.backup.job.BackupListener;
+import io.arrowraft.backup.job.BackupOptions;
+import io.arrowraft.backup.job.RestoreOptions;
+import io.arrowraft.backup.restore.Restore;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.e2e.SharedTestCluster;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
@@ -147,7 +147,7 @@ abstract class StreamingTestBase extends JavaDataFrameSuiteBase {
 
   String rename(String table) {
     String renamed = newName();
-    alter(client.tables().renameTable(table, renamed));
+    alter(client.tables().alter().renameTable(table, renamed));
     return renamed;
   }
 

@@ -1,13 +1,13 @@
 package io.arrowraft.e2e.spark;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.TableHandle;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.List;
 import org.apache.spark.sql.Dataset;
@@ -44,7 +44,9 @@ record TestTable(TableDefinition definition, List<Object[]> rows, List<Object[]>
         splitAt.stream().map(key -> Bytes.wrap(TableKeys.rowKey(schema, key, 0))).toList();
     client.await(client.split(KeySpace.TRANSACTIONAL, starts));
     client.await(
-        table.load(rows.stream().map(table::row).iterator(), LoadOptions.defaults(), loaded -> {}),
+        table
+            .bulk()
+            .load(rows.stream().map(table::row).iterator(), LoadOptions.defaults(), loaded -> {}),
         LOAD_TIMEOUT);
   }
 

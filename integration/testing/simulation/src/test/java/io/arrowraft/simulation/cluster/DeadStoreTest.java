@@ -2,10 +2,10 @@ package io.arrowraft.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.simulation.world.SimulatedWorld;
 import io.arrowraft.simulation.world.WorldOptions;
 import java.time.Duration;

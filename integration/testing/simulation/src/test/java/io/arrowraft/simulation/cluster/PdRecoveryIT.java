@@ -3,8 +3,8 @@ package io.arrowraft.simulation.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.ClusterTime;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.kv.txn.ClusterTime;
 import io.arrowraft.pd.rebuild.ClusterSurvey;
 import io.arrowraft.pd.rebuild.RebuildPlan;
 import io.arrowraft.pd.state.PdState;

@@ -2,7 +2,7 @@ package io.arrowraft.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.metapb.Peer;

@@ -3,22 +3,19 @@ package io.arrowraft.simulation.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.lease.SchemaLease;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.TransactionAbortedException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.table.schema.MetaKeys;
-import io.arrowraft.client.internal.table.schema.SchemaLease;
-import io.arrowraft.client.internal.txn.DistributedTransaction;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.TaskWriteSet;
-import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.txn.DistributedTransaction;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.simulation.world.SimulatedWorld;
 import io.arrowraft.simulation.world.WorldOptions;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.TableSchemaCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,12 +32,11 @@ class SchemaLeaseTest {
   private final SimulatedCluster cluster = new SimulatedCluster(world, ClusterOptions.defaults());
   private final AsyncClient owner = cluster.clients().get(0).client();
   private final AsyncClient other = cluster.clients().get(1).client();
-  private TableSchema schema;
 
   @BeforeEach
   void createTable() {
     world.runFor(Duration.ofSeconds(20));
-    schema = await(create());
+    await(create());
   }
 
   @Test
@@ -50,7 +46,7 @@ class SchemaLeaseTest {
 
     assertThat(timeOf(addIndex())).isLessThan(NO_WAIT);
     assertThat(isIndexed(1)).isTrue();
-    assertThat(timeOf(owner.tables().truncate(TABLE).thenCompose(SchemaJob::done)))
+    assertThat(timeOf(owner.tables().alter().truncate(TABLE).thenCompose(SchemaJob::done)))
         .isLessThan(NO_WAIT);
     await(table.autoCommit().insert(table.row(2L, 2L)));
     assertThat(isIndexed(2)).isTrue();
@@ -73,15 +69,26 @@ class SchemaLeaseTest {
   }
 
   @Test
-  void changeWaitsOnceForLeaseOfOtherClient() {
-    await(other.tables().open(TABLE));
+  void otherClientReleasesItsLeaseWhenItIsNotified() {
+    TableHandle table = await(other.tables().open(TABLE));
+    await(table.autoCommit().insert(table.row(1L, 1L)));
+    assertThat(timeOf(addIndex())).isLessThan(NO_WAIT);
+    await(table.autoCommit().insert(table.row(2L, 2L)));
+    assertThat(isIndexed(2)).isTrue();
+    assertThat(timeOf(recreate())).isLessThan(NO_WAIT);
+  }
 
+  @Test
+  void changeWaitsOnceForLeaseOfUnresponsiveClient() {
+    await(other.tables().open(TABLE));
+    cluster.clients().get(1).crash(false);
     assertThat(timeOf(addIndex())).isBetween(MOST_OF_LEASE, SchemaLease.LENGTH.plus(NO_WAIT));
   }
 
   @Test
-  void reuseOfNameWaitsForLeaseOfOtherClient() {
+  void reuseOfNameWaitsForLeaseOfUnresponsiveClient() {
     await(other.tables().open(TABLE));
+    cluster.clients().get(1).crash(false);
 
     assertThat(timeOf(recreate())).isGreaterThan(MOST_OF_LEASE);
   }
@@ -125,15 +132,6 @@ class SchemaLeaseTest {
   }
 
   @Test
-  void firstChangeOfRecordFromEarlierReleaseWaitsForUnregisteredLeases() {
-    OptimisticTransaction downgrade = await(owner.begin());
-    downgrade.put(MetaKeys.table(schema.tableName()), Bytes.wrap(TableSchemaCodec.encode(schema)));
-    await(downgrade.commit());
-
-    assertThat(timeOf(addIndex())).isBetween(MOST_OF_LEASE, SchemaLease.LENGTH.plus(NO_WAIT));
-  }
-
-  @Test
   void indexContainsRowThatIsInsertedAtAnyPointOfItsCreation() {
     long id = 0;
     for (AsyncClient writer : List.of(owner, other)) {
@@ -148,7 +146,7 @@ class SchemaLeaseTest {
         await(inserted);
 
         assertThat(isIndexed(id)).as("insert after %d ms", millis).isTrue();
-        await(owner.tables().dropIndex(TABLE, "by_stock").thenCompose(SchemaJob::done));
+        await(owner.tables().alter().dropIndex(TABLE, "by_stock").thenCompose(SchemaJob::done));
       }
     }
   }
@@ -171,6 +169,7 @@ class SchemaLeaseTest {
   private CompletableFuture<Void> addIndex() {
     return owner
         .tables()
+        .alter()
         .addIndex(TABLE, new TableDefinition.IndexDefinition("by_stock", true, List.of("stock")))
         .thenCompose(SchemaJob::done);
   }

@@ -1,6 +1,6 @@
 package io.arrowraft.simulation.cluster;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;

@@ -1,6 +1,6 @@
 package io.arrowraft.simulation.cluster;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.runtime.rpc.ClusterIdentity;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.simulation.check.ReplicationHistory;

@@ -1,6 +1,6 @@
 package io.arrowraft.simulation.cluster;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.coprocessor.read.WaitStrategy;
 import io.arrowraft.runtime.Async;

@@ -2,11 +2,11 @@ package io.arrowraft.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.rebuild.ClusterSurvey;
 import io.arrowraft.pd.rebuild.RebuildPlan;
 import io.arrowraft.proto.metapb.PeerRole;

@@ -1,10 +1,10 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.KeyChange;
-import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.KeyChange;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.simulation.check.BankHistory;
 import io.arrowraft.simulation.check.Violation;
 import java.util.ArrayList;

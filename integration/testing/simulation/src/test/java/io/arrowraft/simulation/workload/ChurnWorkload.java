@@ -1,8 +1,8 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
 import io.arrowraft.simulation.check.Violation;
 import java.util.ArrayList;
 import java.util.List;

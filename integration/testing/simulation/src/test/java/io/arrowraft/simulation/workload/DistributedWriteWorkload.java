@@ -1,12 +1,12 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.DistributedTransaction;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.TaskWriteSet;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.DistributedTransaction;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.simulation.check.BankHistory;
 import io.arrowraft.simulation.check.Violation;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.arrowraft.simulation.workload;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
-import io.arrowraft.client.internal.txn.ServiceSafePoint;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.kv.txn.ServiceSafePoint;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.VersionHistory;

@@ -1,9 +1,9 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.ForkHistory;
 import io.arrowraft.simulation.check.OperationOutcome;

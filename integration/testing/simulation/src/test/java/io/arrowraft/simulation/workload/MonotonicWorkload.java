@@ -1,11 +1,11 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.PessimisticTransaction;
-import io.arrowraft.client.internal.txn.TransactionalReader;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.CounterHistory;
 import io.arrowraft.simulation.check.CounterHistory.Found;

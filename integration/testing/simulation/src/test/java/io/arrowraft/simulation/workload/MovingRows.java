@@ -1,15 +1,15 @@
 package io.arrowraft.simulation.workload;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.DistributedTransaction;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.TaskWriteSet;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.DistributedTransaction;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.runtime.Async;
 import java.util.ArrayList;
 import java.util.List;

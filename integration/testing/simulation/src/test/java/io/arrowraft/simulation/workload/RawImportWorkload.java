@@ -1,12 +1,12 @@
 package io.arrowraft.simulation.workload;
 
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.bulk.PairSource;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.kv.bulk.PairSource;
+import io.arrowraft.kv.keyvalue.ScanPage;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.RawHistory;
 import io.arrowraft.simulation.check.Violation;

@@ -1,10 +1,10 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.raw.AsyncRawClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.raw.AsyncRawClient;
 import io.arrowraft.simulation.check.RawHistory;
 import io.arrowraft.simulation.check.Violation;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.RegisterHistory;

@@ -1,9 +1,9 @@
 package io.arrowraft.simulation.workload;
 
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.txn.TransactionalReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import java.time.Duration;

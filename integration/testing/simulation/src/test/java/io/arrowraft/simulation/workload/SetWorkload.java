@@ -1,9 +1,9 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.SetHistory;
 import io.arrowraft.simulation.check.Violation;

@@ -1,7 +1,7 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.kv.bulk.ImportOptions;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,6 @@
 package io.arrowraft.simulation.workload;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.simulation.check.TimestampHistory;
 import io.arrowraft.simulation.check.Violation;
 import java.util.List;

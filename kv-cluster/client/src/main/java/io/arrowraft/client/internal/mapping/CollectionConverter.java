@@ -1,7 +1,7 @@
 package io.arrowraft.client.internal.mapping;
 
 import io.arrowraft.table.NestedValues;
-import io.arrowraft.table.ValueException;
+import io.arrowraft.table.error.ValueException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Converts between a Java value and the value of a column or field. NULL is null on the column's
- * side. Failures are {@link io.arrowraft.table.ValueException}s.
+ * side. Failures are {@link io.arrowraft.table.error.ValueException}s.
  */
 interface Converter {
   Object read(Object stored);

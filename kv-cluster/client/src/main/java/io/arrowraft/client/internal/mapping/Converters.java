@@ -1,11 +1,11 @@
 package io.arrowraft.client.internal.mapping;
 
-import io.arrowraft.client.internal.row.ExactNumbers;
+import io.arrowraft.client.layout.ExactNumbers;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Struct;
-import io.arrowraft.table.ValueException;
+import io.arrowraft.table.error.ValueException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;

@@ -1,8 +1,8 @@
 package io.arrowraft.bench.olap.scale;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.coprocessor.RegionRanges;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.coprocessor.RegionRanges;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,7 +31,7 @@ public final class ExecutorsBench {
   /** Runs the benchmark, prints a table and writes a plot. */
   public static void main(String[] args) throws IOException {
     // A thousand clients share this machine, so each of them would log a slow operation.
-    Configurator.setLevel("io.arrowraft.client.internal.region.SlowOperations", Level.ERROR);
+    Configurator.setLevel("io.arrowraft.kv.region.SlowOperations", Level.ERROR);
     CostTable costs = new CostTable("scale-executors", "executors", "10,100,1000", args);
     try (SimulatedStores stores = new SimulatedStores()) {
       SimulatedTable table = stores.simulate(TABLE_ID, REGIONS);

@@ -1,10 +1,10 @@
 package io.arrowraft.bench.olap.scale;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.pd.client.RegionHeartbeats;
 import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;

@@ -1,14 +1,14 @@
 package io.arrowraft.bench.olap.scale;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.region.KeySpace;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreLabel;
 import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.table.row.TableKeys;
 import java.util.SplittableRandom;
 
 /**

@@ -3,7 +3,6 @@ package io.arrowraft.sql.dialect.runtime;
 import io.arrowraft.sql.error.SqlError;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
-import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -56,6 +55,10 @@ public final class MysqlStrings {
     return Integer.signum(Arrays.compareUnsigned(left, right));
   }
 
+  public static int compareText(UTF8String left, UTF8String right) {
+    return compare(left.getBytes(), right.getBytes());
+  }
+
   public static UTF8String repeat(UTF8String text, long count) {
     return count <= 0 || text.numBytes() == 0 ? UTF8String.EMPTY_UTF8 : text.repeat(toInt(count));
   }
@@ -93,17 +96,6 @@ public final class MysqlStrings {
     return start == 0 || start < -bytes.length
         ? ByteArray.EMPTY_BYTE
         : ByteArray.subStringSQL(bytes, start, length);
-  }
-
-  /** Removes the differences of case and accents that a collation ignores. */
-  public static UTF8String fold(UTF8String value, boolean ignoreCase, boolean ignoreAccents) {
-    StringBuilder folded = new StringBuilder();
-    Normalizer.normalize(value.toString(), Normalizer.Form.NFD)
-        .codePoints()
-        .filter(c -> !ignoreAccents || Character.getType(c) != Character.NON_SPACING_MARK)
-        .map(c -> ignoreCase ? Character.toLowerCase(Character.toUpperCase(c)) : c)
-        .forEach(folded::appendCodePoint);
-    return UTF8String.fromString(Normalizer.normalize(folded, Normalizer.Form.NFC));
   }
 
   /** Unlike Spark's function, this does not count overlapping delimiters. */

@@ -2,16 +2,16 @@ package io.arrowraft.sql.execute.access;
 
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.types.CatalystValues;
+import io.arrowraft.spark.shared.types.CatalystValues;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.CorruptRowException;
-import io.arrowraft.table.IndexEntries;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.RowReader;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.error.CorruptRowException;
+import io.arrowraft.table.row.IndexEntries;
+import io.arrowraft.table.row.RowReader;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,9 +90,14 @@ final class CatalystRowDecoder {
   /** Returns a decoder for the entries of an index, or null if they lack a needed column. */
   Function<KeyValue, Object[]> ofEntries(IndexSchema index) {
     List<Column> stored = IndexEntries.storedColumns(table, index);
-    // Keys do not distinguish -0.0 from 0.0.
+    // Keys do not distinguish -0.0 from 0.0, or strings that a collation treats as equal.
     if (columns.stream()
-        .anyMatch(each -> each == null || !stored.contains(each) || each.type().isFloating())) {
+        .anyMatch(
+            each ->
+                each == null
+                    || !stored.contains(each)
+                    || each.type().isFloating()
+                    || each.collation().isPresent())) {
       return null;
     }
     int[] positions = columns.stream().mapToInt(stored::indexOf).toArray();

@@ -1,14 +1,17 @@
 package io.arrowraft.sql.execute.access;
 
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.execute.access.KeyCondition.Comparison;
 import io.arrowraft.sql.execute.runtime.CatalystBinder;
 import io.arrowraft.sql.limit.BoundedCall;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.spark.SparkThrowable;
@@ -158,8 +161,47 @@ final class KeyConditions {
     if (column == null) {
       return KeyCondition.ALWAYS;
     }
+    if (column.collation().isPresent()
+        && !CollationCalls.methodOf(subject).equals(CollationCalls.SORT_KEY)) {
+      return compareCollated(column, subject instanceof Attribute, function, value);
+    }
     boolean rounds = subject instanceof Cast && subject.dataType() instanceof DoubleType;
     return new Comparison(column, function, value, !rounds);
+  }
+
+  /**
+   * Widens a condition on the bytes of a collated column, or on its folded value, to one on its
+   * sort key. The operand of {@code STARTS_WITH} remains a string.
+   */
+  private static KeyCondition compareCollated(
+      Column column, boolean onBytes, ScalarFunction function, Function<Object[], Object> value) {
+    Collation collation = column.collation().orElseThrow();
+    return switch (function) {
+      case IS_NULL, IS_NOT_NULL, STARTS_WITH -> new Comparison(column, function, value, true);
+      case EQUAL, NULL_SAFE_EQUAL ->
+          onBytes
+              ? new Comparison(
+                  column,
+                  function,
+                  value.andThen(
+                      operand ->
+                          operand instanceof UTF8String text
+                              ? collation.sortKey(text.getBytes())
+                              : operand),
+                  true)
+              : KeyCondition.ALWAYS;
+      default -> KeyCondition.ALWAYS;
+    };
+  }
+
+  /** Returns the column whose keys are in the order of an expression, or null. */
+  Column sortedBy(Expression key) {
+    Column column = key instanceof Cast ? null : column(key);
+    return column != null
+            && (column.collation().isEmpty()
+                || CollationCalls.methodOf(key).equals(CollationCalls.SORT_KEY))
+        ? column
+        : null;
   }
 
   /** Translates a comparison of structs, in which NULL fields are equal and smallest. */
@@ -206,8 +248,19 @@ final class KeyConditions {
     return struct instanceof CreateNamedStruct row ? Trees.list(row.valExprs()) : List.of();
   }
 
-  /** Returns the column of which an expression is the value, possibly in a wider type, or null. */
+  /**
+   * Returns the column of which an expression is the value, possibly in a wider type, the sort key
+   * or the folded value; or null.
+   */
   private Column column(Expression subject) {
+    if (List.of(CollationCalls.SORT_KEY, CollationCalls.FOLD)
+        .contains(CollationCalls.methodOf(subject))) {
+      Column column = subject.children().head() instanceof Attribute text ? column(text) : null;
+      return column != null
+              && column.collation().equals(Optional.of(CollationCalls.collationOf(subject)))
+          ? column
+          : null;
+    }
     if (subject instanceof Cast cast) {
       return cast.child() instanceof Attribute && widens(cast.child().dataType(), cast.dataType())
           ? column(cast.child())

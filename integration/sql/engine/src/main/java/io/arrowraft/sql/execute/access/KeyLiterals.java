@@ -3,11 +3,12 @@ package io.arrowraft.sql.execute.access;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.sql.execute.access.KeyCondition.Comparison;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.KeyBuilder;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.encoding.KeyBuilder;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import org.apache.spark.sql.types.Decimal;
@@ -51,8 +52,11 @@ final class KeyLiterals {
    */
   static Expression condition(TableSchema table, Comparison comparison, Object[] tuple) {
     Column column = comparison.column();
-    Expression reference = Expression.column(table.indexOf(column.id()), column.type());
     ScalarFunction function = comparison.function();
+    Expression reference =
+        function == ScalarFunction.STARTS_WITH
+            ? ValueRanges.foldedOf(table, column)
+            : ValueRanges.keyOf(table, column);
     if (function == ScalarFunction.IS_NULL || function == ScalarFunction.IS_NOT_NULL) {
       return Expression.predicate(function, reference);
     }
@@ -61,7 +65,7 @@ final class KeyLiterals {
       return null;
     }
     if (value == null) {
-      return Expression.predicate(function, reference, Expression.Literal.nullOf(column.type()));
+      return Expression.predicate(function, reference, Expression.Literal.nullOf(reference.type()));
     }
     if (value instanceof Double number && !column.type().isFloating()) {
       if (!(Math.abs(number) < EXACT_DOUBLE_MAX)) {
@@ -114,13 +118,17 @@ final class KeyLiterals {
   }
 
   /**
-   * Appends a value to a key, if it is an integer or a string that needs no conversion.
+   * Appends a value to a key, if it is an integer, a string or a sort key that needs no conversion.
    *
    * @param handle whether the key is an integer handle instead of a sequence of datums
    */
   static boolean append(KeyBuilder key, Column column, Object value, boolean handle) {
     if (value instanceof UTF8String text) {
       key.bytesDatum(text.getBytes());
+      return true;
+    }
+    if (value instanceof byte[] bytes) {
+      key.bytesDatum(bytes);
       return true;
     }
     if (!(value instanceof Integer || value instanceof Long)

@@ -2,8 +2,8 @@ package io.arrowraft.sql.execute.access;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.read.pushdown.ValueRanges;
-import io.arrowraft.table.TableKeys;
+import io.arrowraft.spark.shared.pushdown.ValueRanges;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

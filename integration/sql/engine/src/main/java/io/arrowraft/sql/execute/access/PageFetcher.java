@@ -1,11 +1,11 @@
 package io.arrowraft.sql.execute.access;
 
+import io.arrowraft.catalog.row.PairReader;
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.keyvalue.ScanPage;
-import io.arrowraft.client.internal.keyvalue.ScanRange;
-import io.arrowraft.client.internal.table.PairReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.keyvalue.ScanPage;
+import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.sql.execute.runtime.QueryRun;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

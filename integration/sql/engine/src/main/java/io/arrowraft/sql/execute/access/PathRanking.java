@@ -61,7 +61,7 @@ public final class PathRanking {
       }
     }
     for (SortOrder key : hints.order() == null ? List.<SortOrder>of() : hints.order().keys()) {
-      Column column = key.child() instanceof Attribute each ? columns.get(each.exprId()) : null;
+      Column column = conditions.sortedBy(key.child());
       if (!constant.contains(column)) {
         sortKeys.add(key);
         sortColumns.add(column);
@@ -96,7 +96,7 @@ public final class PathRanking {
     KeyCondition all = new KeyCondition.All(filters);
     List<IndexSchema> indexes = new ArrayList<>();
     indexes.add(null);
-    table.indexes().stream().filter(index -> index.state().reads()).forEach(indexes::add);
+    table.indexes().stream().filter(IndexSchema::isSearchable).forEach(indexes::add);
     for (IndexSchema index : indexes) {
       KeyPath path = new KeyPath(table, index, all, lookups);
       if (lookups.isEmpty() || path.usesLookup()) {

@@ -1,14 +1,14 @@
 package io.arrowraft.sql.execute.access;
 
+import io.arrowraft.catalog.row.PairReader;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.keyvalue.ScanRange;
-import io.arrowraft.client.internal.table.PairReader;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.keyvalue.ScanRange;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.execute.runtime.BufferMemory;
 import io.arrowraft.sql.execute.runtime.CatalystBinder;
@@ -17,8 +17,8 @@ import io.arrowraft.sql.execute.runtime.LocalOperator;
 import io.arrowraft.sql.execute.runtime.LocalRow;
 import io.arrowraft.sql.execute.runtime.RowOrigin;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.aggregate;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.execute.runtime.BufferMemory;
 import io.arrowraft.sql.execute.runtime.CatalystBinder;
 import io.arrowraft.sql.execute.runtime.HashKeys;

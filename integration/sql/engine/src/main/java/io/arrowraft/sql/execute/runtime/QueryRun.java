@@ -1,8 +1,8 @@
 package io.arrowraft.sql.execute.runtime;
 
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.extensions.catalyst.Trees;
+import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.session.StatementContext;

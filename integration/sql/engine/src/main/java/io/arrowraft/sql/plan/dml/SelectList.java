@@ -1,11 +1,11 @@
 package io.arrowraft.sql.plan.dml;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.extensions.catalyst.Trees.list;
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.spark.extensions.catalyst.Trees;
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.DeclaredType;
@@ -85,11 +85,9 @@ final class SelectList {
   /** Adds the value of a column. */
   ColumnInput add(TableSchema table, int column, Expression value) {
     Column target = table.columns().get(column);
-    DataType type = SparkTypes.toSpark(target.type()).asNullable();
+    DataType type = SqlTable.valueTypeOf(target).asNullable();
     Integer digits =
-        planning.text().dialect() == Dialect.MYSQL
-            ? DeclaredType.of(table, target).timePrecision()
-            : null;
+        planning.text().dialect() == Dialect.MYSQL ? DeclaredType.of(target).timePrecision() : null;
     return new ColumnInput(
         column,
         add(

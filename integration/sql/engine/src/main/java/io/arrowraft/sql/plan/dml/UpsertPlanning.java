@@ -1,8 +1,8 @@
 package io.arrowraft.sql.plan.dml;
 
-import static io.arrowraft.spark.extensions.catalyst.Trees.seq;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.spark.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.plan.PlanTrees;

@@ -146,15 +146,15 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
     TableSchema table = result.source().get().table();
     return table
         .column(result.source().get().column())
-        .map(column -> definition.declaredAs(table, column).withFlags(flags(table, column)))
+        .map(column -> definition.declaredAs(column).withFlags(flags(table, column)))
         .orElse(definition);
   }
 
-  private ColumnDefinition declaredAs(TableSchema table, Column column) {
+  private ColumnDefinition declaredAs(Column column) {
     if (column.type().kind() == Kind.JSON) {
       return json().withFlags(flags);
     }
-    DeclaredType declared = DeclaredType.of(table, column);
+    DeclaredType declared = DeclaredType.of(column);
     if (declared.unsigned() || column.isUnsigned()) {
       return unsigned(declared.unsigned() ? declared.name() : storedUnsignedName(column));
     }

@@ -1,6 +1,6 @@
 package io.arrowraft.simulation.workload.admin;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.pd.client.StoreInfo;

@@ -3,7 +3,7 @@ package io.arrowraft.simulation.workload.admin;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.proto.pd.HttpReply;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.SimulatedAdminClient;

@@ -1,6 +1,6 @@
 package io.arrowraft.simulation.workload.admin;
 
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;

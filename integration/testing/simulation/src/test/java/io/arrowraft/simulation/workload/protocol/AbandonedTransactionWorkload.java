@@ -1,7 +1,7 @@
 package io.arrowraft.simulation.workload.protocol;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.AsyncClient;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import io.arrowraft.proto.kvrpcpb.Mutation;

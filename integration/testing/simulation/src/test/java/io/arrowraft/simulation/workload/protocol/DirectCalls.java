@@ -1,8 +1,8 @@
 package io.arrowraft.simulation.workload.protocol;
 
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.runtime.Async;

@@ -1,8 +1,7 @@
 package io.arrowraft.simulation.workload.protocol;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
@@ -10,6 +9,7 @@ import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.coprocessor.BatchRequest;
 import io.arrowraft.proto.coprocessor.BatchResponse;

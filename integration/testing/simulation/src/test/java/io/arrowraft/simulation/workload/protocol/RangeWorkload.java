@@ -1,9 +1,9 @@
 package io.arrowraft.simulation.workload.protocol;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.keyvalue.ScanRange;
+import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.pd.client.StoreInfo;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeRequest;
 import io.arrowraft.proto.tikvpb.TikvGrpc;

@@ -1,22 +1,22 @@
 package io.arrowraft.simulation.workload.table;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.StoredRow;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.StoredRow;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.txn.SnapshotReader;
-import io.arrowraft.client.internal.txn.WritableTransaction;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.kv.txn.WritableTransaction;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.EpochHistory;
 import io.arrowraft.simulation.check.IndexHistory;
@@ -29,9 +29,9 @@ import io.arrowraft.simulation.workload.Scans;
 import io.arrowraft.simulation.workload.Workload;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -205,25 +205,29 @@ public final class AlterTableWorkload implements Workload {
             opened -> {
               TableSchema schema = opened.schema();
               if (what < 3) {
-                return client.tables().truncate(table);
+                return client.tables().alter().truncate(table);
               }
               if (what < 5) {
                 String now = nameIn(schema);
-                return client.tables().renameColumn(table, now, NAMES.get(1 - NAMES.indexOf(now)));
+                return client
+                    .tables()
+                    .alter()
+                    .renameColumn(table, now, NAMES.get(1 - NAMES.indexOf(now)));
               }
               if (what < 8) {
                 return schema.column(EXTRA).isPresent()
-                    ? client.tables().dropColumn(table, EXTRA)
+                    ? client.tables().alter().dropColumn(table, EXTRA)
                     : client
                         .tables()
+                        .alter()
                         .addColumn(
                             table,
                             new ColumnDefinition(
                                 EXTRA, DataType.BIGINT, false, Optional.of(EXTRA_DEFAULT)));
               }
               return schema.index(UNIQUE.name()).isPresent()
-                  ? client.tables().dropIndex(table, UNIQUE.name())
-                  : client.tables().addIndex(table, UNIQUE);
+                  ? client.tables().alter().dropIndex(table, UNIQUE.name())
+                  : client.tables().alter().addIndex(table, UNIQUE);
             });
   }
 

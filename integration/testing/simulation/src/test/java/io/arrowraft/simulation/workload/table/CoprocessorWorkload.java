@@ -1,15 +1,13 @@
 package io.arrowraft.simulation.workload.table;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.RoutingException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
@@ -24,6 +22,8 @@ import io.arrowraft.coprocessor.read.ReadRequest;
 import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.CoprocessorHistory;
 import io.arrowraft.simulation.check.Violation;

@@ -1,11 +1,11 @@
 package io.arrowraft.simulation.workload.table;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.JobProgress;
+import io.arrowraft.catalog.change.SchemaChanges;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.reclaim.DeleteRangeProgress;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.change.DeleteRangeProgress;
-import io.arrowraft.client.internal.table.change.JobProgress;
-import io.arrowraft.client.internal.table.change.SchemaChanges;
-import io.arrowraft.client.internal.table.change.SchemaJob;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.Violation;

@@ -1,15 +1,15 @@
 package io.arrowraft.simulation.workload.table;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.change.SchemaJob;
-import io.arrowraft.client.internal.txn.SnapshotReader;
-import io.arrowraft.client.internal.txn.WritableTransaction;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.kv.txn.WritableTransaction;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.IndexHistory;
 import io.arrowraft.simulation.check.OperationOutcome;
@@ -182,13 +182,13 @@ public final class SchemaWorkload implements Workload {
     String table = TABLE.toString();
     if (what == INDEXES.size()) {
       return schema.column(EXTRA.name()).isEmpty()
-          ? client.tables().addColumn(table, EXTRA)
-          : client.tables().dropColumn(table, EXTRA.name());
+          ? client.tables().alter().addColumn(table, EXTRA)
+          : client.tables().alter().dropColumn(table, EXTRA.name());
     }
     IndexDefinition index = INDEXES.get(what);
     return schema.index(index.name()).isEmpty()
-        ? client.tables().addIndex(table, index)
-        : client.tables().dropIndex(table, index.name());
+        ? client.tables().alter().addIndex(table, index)
+        : client.tables().alter().dropIndex(table, index.name());
   }
 
   // Row writes.

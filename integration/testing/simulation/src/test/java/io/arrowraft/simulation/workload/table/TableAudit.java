@@ -1,17 +1,17 @@
 package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.client.data.KeyValue;
-import io.arrowraft.client.internal.txn.SnapshotReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.simulation.check.IndexHistory;
 import io.arrowraft.simulation.workload.Scans;
-import io.arrowraft.table.IndexEntries;
-import io.arrowraft.table.IndexEntry;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.RowReader;
-import io.arrowraft.table.TableKeys;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.IndexEntries;
+import io.arrowraft.table.row.IndexEntry;
+import io.arrowraft.table.row.RowReader;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

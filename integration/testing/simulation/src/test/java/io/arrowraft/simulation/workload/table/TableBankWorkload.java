@@ -1,16 +1,16 @@
 package io.arrowraft.simulation.workload.table;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.RowPage;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.region.KeySpace;
-import io.arrowraft.client.internal.table.RowPage;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.TransactionalReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.simulation.check.BankHistory;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.RecentReadTimestamps;

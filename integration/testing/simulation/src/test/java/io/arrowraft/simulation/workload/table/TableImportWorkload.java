@@ -1,11 +1,11 @@
 package io.arrowraft.simulation.workload.table;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.bulk.ImportOptions;
-import io.arrowraft.client.internal.table.TableHandle;
+import io.arrowraft.kv.bulk.ImportOptions;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.SimulatedImportOptions;
@@ -155,6 +155,7 @@ public final class TableImportWorkload implements Workload {
   private static CompletableFuture<Void> checkResumeRejected(
       AsyncClient client, TableHandle opened) {
     return opened
+        .bulk()
         .importRows(
             List.<Row>of().iterator(),
             SimulatedImportOptions.options(client).resuming(),
@@ -178,8 +179,12 @@ public final class TableImportWorkload implements Workload {
         .open(table.name())
         .thenCompose(
             opened ->
-                opened.importRows(
-                    table.rows().iterator(), resumes ? options.resuming() : options, count -> {}))
+                opened
+                    .bulk()
+                    .importRows(
+                        table.rows().iterator(),
+                        resumes ? options.resuming() : options,
+                        count -> {}))
         .thenCompose(count -> client.timestamp().thenAccept(now -> table.completed(count, now)));
   }
 

@@ -1,15 +1,15 @@
 package io.arrowraft.simulation.workload.table;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.Tables;
+import io.arrowraft.catalog.row.LoadOptions;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.client.internal.AsyncClient;
-import io.arrowraft.client.internal.table.LoadOptions;
-import io.arrowraft.client.internal.table.RowQuery;
-import io.arrowraft.client.internal.table.TableHandle;
-import io.arrowraft.client.internal.table.Tables;
-import io.arrowraft.client.internal.txn.OptimisticTransaction;
-import io.arrowraft.client.internal.txn.SnapshotReader;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.SetHistory;
@@ -165,6 +165,7 @@ public final class TableWorkload implements Workload {
     List<Row> rows = newRows(table, count);
     long invokedAt = clock.getAsLong();
     return table
+        .bulk()
         .load(rows.iterator(), LoadOptions.defaults(), done -> {})
         .handle(
             (loaded, failure) -> {
@@ -235,6 +236,7 @@ public final class TableWorkload implements Workload {
     return client
         .tables()
         .namespaces()
+        .list()
         .thenCompose(names -> client.tables().tables("simulation"))
         .thenCompose(
             names ->
@@ -257,9 +259,10 @@ public final class TableWorkload implements Workload {
     TableDefinition definition =
         TableDefinition.named(name).required("id", DataType.BIGINT).primaryKey("id").build();
     return tables
-        .createNamespace(namespace)
+        .namespaces()
+        .create(namespace)
         .thenCompose(made -> tables.createTable(definition))
-        .thenCompose(made -> tables.dropNamespace(namespace).handle((gone, refused) -> refused))
+        .thenCompose(made -> tables.namespaces().drop(namespace).handle((gone, refused) -> refused))
         .thenAccept(
             refused ->
                 mustBe(refused != null, "a namespace was dropped although it contains a table"))
@@ -268,8 +271,8 @@ public final class TableWorkload implements Workload {
         .thenCompose(added -> tables.dropTable(name))
         .thenCompose(dropped -> tables.tables(namespace))
         .thenAccept(left -> mustBe(left.isEmpty(), "a dropped table is listed"))
-        .thenCompose(empty -> tables.dropNamespace(namespace))
-        .thenCompose(gone -> tables.namespaces())
+        .thenCompose(empty -> tables.namespaces().drop(namespace))
+        .thenCompose(gone -> tables.namespaces().list())
         .thenAccept(left -> mustBe(!left.contains(namespace), "a dropped namespace is listed"));
   }
 

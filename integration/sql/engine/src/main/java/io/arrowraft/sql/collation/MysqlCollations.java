@@ -1,0 +1,131 @@
+package io.arrowraft.sql.collation;
+
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.table.collation.Collation;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
+import org.apache.spark.sql.connector.catalog.TableCatalog;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.unsafe.types.UTF8String;
+import scala.Option;
+
+/**
+ * Resolves MySQL's names of collations and character sets. An empty result is the comparison of
+ * bytes.
+ */
+public final class MysqlCollations {
+  /** The name of the comparison of bytes. */
+  public static final String BINARY = "utf8mb4_0900_bin";
+
+  /** The collation of a table that names none, in a database that names none. */
+  public static final String DEFAULT = Collation.UTF8MB4_0900_AI_CI.sqlName();
+
+  /**
+   * The property of a table or a database with the collation that its new columns or tables
+   * inherit.
+   */
+  public static final String PROPERTY = "mysql.collation";
+
+  private MysqlCollations() {}
+
+  /**
+   * Returns the collation with a name. A name for utf8mb3 or ASCII selects the same collation of
+   * utf8mb4.
+   */
+  public static Optional<Collation> named(String name) {
+    String lower = name.toLowerCase(Locale.ROOT);
+    if (List.of(BINARY, "binary", "utf8_binary").contains(lower)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Collation.named(lower)
+            .or(
+                () ->
+                    Collation.named(
+                        lower.replaceFirst("^(utf8|utf8mb3|ascii|latin1(?=_bin))_", "utf8mb4_")))
+            .orElseThrow(
+                () ->
+                    SqlError.UNKNOWN_COLLATION.exception(
+                        "Unknown collation: '%s'. SHOW COLLATION lists the supported ones.",
+                        name)));
+  }
+
+  public static String nameOf(Optional<Collation> collation) {
+    return collation.map(Collation::sqlName).orElse(BINARY);
+  }
+
+  /**
+   * Returns the standard name of the collation that the clauses of a definition select, or empty if
+   * it has neither.
+   */
+  public static Optional<String> declared(
+      Optional<String> characterSet, Optional<String> collation) {
+    return collation
+        .map(name -> nameOf(named(name)))
+        .or(() -> characterSet.map(MysqlCollations::defaultOf));
+  }
+
+  private static String defaultOf(String characterSet) {
+    return switch (characterSet.toLowerCase(Locale.ROOT)) {
+      case "binary" -> BINARY;
+      case "utf8mb4" -> DEFAULT;
+      default -> Collation.UTF8MB4_GENERAL_CI.sqlName();
+    };
+  }
+
+  /**
+   * Returns the collation for the new columns of a table. A table that Spark or Java has created is
+   * binary.
+   */
+  public static String ofTable(Map<String, String> properties) {
+    return properties.getOrDefault(
+        PROPERTY,
+        nameOf(Collation.named(properties.getOrDefault(TableCatalog.PROP_COLLATION, ""))));
+  }
+
+  /** Returns the collation for the new tables of a database. */
+  public static String ofDatabase(Map<String, String> properties) {
+    return properties.getOrDefault(PROPERTY, DEFAULT);
+  }
+
+  /** Returns the name of the collation in the metadata of a column of a query or a view. */
+  public static Optional<String> of(StructField column) {
+    return Optional.of(PROPERTY)
+        .filter(column.metadata()::contains)
+        .map(column.metadata()::getString);
+  }
+
+  /** Returns {@code text COLLATE name}. {@link CollationRule} removes the call. */
+  public static Expression collate(Expression text, String name) {
+    Expression standard =
+        new Literal(UTF8String.fromString(nameOf(named(name))), DataTypes.StringType);
+    return new StaticInvoke(
+        MysqlCollations.class,
+        DataTypes.StringType,
+        "collated",
+        seq(List.of(text, standard)),
+        seq(List.of()),
+        true,
+        false,
+        true,
+        Option.empty());
+  }
+
+  /** Evaluates {@link #collate}, for the constants that are computed during analysis. */
+  public static UTF8String collated(UTF8String text, UTF8String name) {
+    return text;
+  }
+
+  /** Returns whether an expression is the result of {@link #collate}. */
+  public static boolean isCollate(Expression node) {
+    return node instanceof StaticInvoke call && call.staticObject() == MysqlCollations.class;
+  }
+}

@@ -1,0 +1,2 @@
+/** The options, progress reports and failures of backups and restores. */
+package io.arrowraft.backup.job;

@@ -1,0 +1,2 @@
+/** Repairs the catalog's counters after an unsafe recovery. */
+package io.arrowraft.catalog.recovery;

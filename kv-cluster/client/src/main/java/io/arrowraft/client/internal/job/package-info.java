@@ -1,2 +1,0 @@
-/** Reports the progress of long-running jobs to the placement driver, for the dashboard. */
-package io.arrowraft.client.internal.job;

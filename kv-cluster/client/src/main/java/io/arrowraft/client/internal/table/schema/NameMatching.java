@@ -1,9 +1,0 @@
-package io.arrowraft.client.internal.table.schema;
-
-/** Determines when a new namespace, table or view name conflicts with an existing one. */
-public enum NameMatching {
-  /** Only identical names conflict. */
-  EXACT,
-  /** Names that differ only in case also conflict. */
-  IGNORE_CASE
-}

@@ -1,0 +1,49 @@
+package io.arrowraft.kv.coprocessor;
+
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * Selects which replicas execute coprocessor plans. The choice never affects the result, because a
+ * non-leader replica first catches up with the leader.
+ *
+ * @param freshnessBound how long a replica may take to catch up before it is considered lagging
+ */
+public record ReplicaRouting(Replica replica, Duration freshnessBound) implements Serializable {
+  private static final Duration BOUND_DEFAULT = Duration.ofSeconds(1);
+
+  public static final ReplicaRouting AUTO = of(Replica.AUTO);
+  public static final ReplicaRouting LEADER = of(Replica.LEADER);
+
+  /** The type of replica to send requests to. */
+  public enum Replica {
+    /**
+     * A columnar learner, falling back to the leader if there is none or it is down or lagging. A
+     * leader without column chunks redirects a scan to a follower that has them.
+     */
+    AUTO,
+    /** Always the leader. */
+    LEADER,
+    /** A follower, falling back to the leader if no follower is available. */
+    FOLLOWER,
+    /**
+     * Only a columnar learner. The read fails instead of adding load to the replicas that serve
+     * transactions.
+     */
+    LEARNER
+  }
+
+  public ReplicaRouting {
+    Objects.requireNonNull(replica, "replica");
+    if (freshnessBound.toMillis() < 1) {
+      throw new IllegalArgumentException(
+          "freshnessBound must be at least 1 ms, but was " + freshnessBound);
+    }
+  }
+
+  /** Returns a routing with a freshness bound of one second. */
+  public static ReplicaRouting of(Replica replica) {
+    return new ReplicaRouting(replica, BOUND_DEFAULT);
+  }
+}

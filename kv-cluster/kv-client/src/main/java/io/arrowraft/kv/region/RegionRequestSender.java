@@ -1,0 +1,205 @@
+package io.arrowraft.kv.region;
+
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.kv.keyvalue.Wire;
+import io.arrowraft.kv.retry.Backoff;
+import io.arrowraft.kv.retry.BackoffKind;
+import io.arrowraft.proto.errorpb.Error;
+import io.arrowraft.proto.kvrpcpb.CommandPri;
+import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.runtime.rpc.RpcException;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends a request to a region, retrying until one of its replicas responds or the route proves to
+ * be stale.
+ */
+final class RegionRequestSender {
+  private final EventLoop loop;
+  private final RpcClient rpc;
+  private final RegionCache cache;
+  private final StoreAddressCache stores;
+  private final ReplicaChoice replicas;
+  private final RetryingPdCalls placement;
+  private final ClientOptions options;
+  private final TimeSource time;
+  private final MeterRegistry meters;
+  private final StoreBreakers breakers;
+
+  RegionRequestSender(
+      EventLoop loop,
+      RpcClient rpc,
+      RegionCache cache,
+      RetryingPdCalls placement,
+      ClientOptions options,
+      TimeSource time,
+      MeterRegistry meters) {
+    this.loop = loop;
+    this.rpc = rpc;
+    this.cache = cache;
+    this.stores = new StoreAddressCache(loop, placement.pd());
+    this.replicas = new ReplicaChoice(options.reads(), stores);
+    this.placement = placement;
+    this.options = options;
+    this.time = time;
+    this.meters = meters;
+    this.breakers = new StoreBreakers(time, meters);
+  }
+
+  /**
+   * Sends a request. The future fails if the deadline passes or the store returns a non-retryable
+   * error.
+   */
+  <Q, R> CompletableFuture<RegionOutcome<R>> send(
+      Region region, RegionRequest<Q, R> request, Backoff backoff) {
+    loop.requireInLoop();
+    return new RegionAttempts<>(this, region, request, backoff).start();
+  }
+
+  CompletableFuture<Void> afterRegionError(Region region, Error error, Backoff backoff) {
+    RegionErrorHandler.Reaction reaction =
+        new RegionErrorHandler(cache, stores).react(region, region.leader(), error, backoff);
+    String reason = region + ": " + error.getMessage();
+    if (reaction instanceof RegionErrorHandler.Reaction.Reject reject) {
+      return CompletableFuture.failedFuture(reject.failure());
+    }
+    countRegionError(reaction.kind());
+    if (reaction instanceof RegionErrorHandler.Reaction.Wait wait) {
+      return backoff.pause(wait.backoff(), reason, wait.minDelay());
+    }
+    if (reaction instanceof RegionErrorHandler.Reaction.NextReplica) {
+      cache.invalidate(region);
+      return backoff.pause(BackoffKind.NOT_LEADER, reason);
+    }
+    return backoff.pause(BackoffKind.REGION_MOVED, reason);
+  }
+
+  CompletableFuture<Void> afterLostStore(Region region, String reason, Backoff backoff) {
+    markUnresponsive(region, region.leader());
+    return backoff.pause(BackoffKind.STORE_UNREACHABLE, reason);
+  }
+
+  /**
+   * Records that a replica did not respond, so that the next request starts with a different one.
+   */
+  void markUnresponsive(Region region, Peer unresponsive) {
+    stores.invalidate(unresponsive.getStoreId());
+    Region known = cache.cached(region.startKey()).orElse(region);
+    if (region.isSameVersion(known) && known.leader().getId() != unresponsive.getId()) {
+      // Another request has already switched to a different leader.
+      return;
+    }
+    List<Peer> peers = region.peers();
+    int lost = peers.indexOf(unresponsive);
+    if (region.isSameVersion(known) && lost >= 0 && peers.size() > 1) {
+      // Try the next replica: it can serve the request or report the new leader, possibly before
+      // the placement driver knows that leader.
+      cache.updateLeader(region, peers.get((lost + 1) % peers.size()));
+    } else {
+      cache.invalidate(region);
+    }
+  }
+
+  CompletableFuture<Optional<String>> address(long storeId, Backoff backoff) {
+    return placement.call(() -> stores.find(storeId), backoff);
+  }
+
+  /**
+   * Returns the timeout for one attempt.
+   *
+   * @param isReportedLeader whether the store is known to be the correct target
+   */
+  Duration attemptTimeout(String address, boolean isReportedLeader) {
+    return isReportedLeader ? requestTimeout() : breakers.attemptTimeout(address, requestTimeout());
+  }
+
+  /** Records that a store served a request, as opposed to responding with a region error. */
+  void served(String address) {
+    breakers.served(address);
+  }
+
+  /** Sends one RPC through the store's circuit breaker. Cancelling the result cancels the RPC. */
+  <Q, R> CompletableFuture<R> call(
+      String address, RegionRequest<Q, R> request, Q message, Duration timeout) {
+    Optional<RpcException> rejection = breakers.rejection(address);
+    if (rejection.isPresent()) {
+      return CompletableFuture.failedFuture(rejection.get());
+    }
+    CompletableFuture<R> call = rpc.call(address, request.method(), message, timeout);
+    CompletableFuture<R> response = Async.on(loop, call);
+    boolean hadTime = timeout.compareTo(requestTimeout().dividedBy(2)) >= 0;
+    response.whenComplete(
+        (value, failure) -> {
+          if (response.isCancelled()) {
+            call.cancel(false);
+          }
+          breakers.ended(address, failure == null ? null : Async.cause(failure), hadTime);
+        });
+    return response;
+  }
+
+  /** Returns the time of the client's monotonic clock. */
+  long nanos() {
+    return time.nanos();
+  }
+
+  RpcClient rpc() {
+    return rpc;
+  }
+
+  RegionCache cache() {
+    return cache;
+  }
+
+  ReplicaChoice replicas() {
+    return replicas;
+  }
+
+  StoreAddressCache stores() {
+    return stores;
+  }
+
+  long clusterId() {
+    return placement.clusterId();
+  }
+
+  /** Returns the caller that the stores list for a request of the operation. */
+  String caller(Backoff backoff) {
+    String caller = backoff.trace().caller();
+    return caller.isEmpty() ? options.applicationName() : caller;
+  }
+
+  /** Returns the priority of all requests from this client. */
+  CommandPri priority() {
+    return Wire.of(options.priority());
+  }
+
+  private Duration requestTimeout() {
+    return options.timeouts().request();
+  }
+
+  void countRegionError(String kind) {
+    Counter.builder("arrowraft_client_region_errors_total")
+        .description("Number of region errors that stores returned, by kind")
+        .tag("kind", kind)
+        .register(meters)
+        .increment();
+  }
+
+  void countFailedRequest(String status) {
+    Counter.builder("arrowraft_client_failed_requests_total")
+        .description("Number of requests to stores that failed, by gRPC status")
+        .tag("status", status)
+        .register(meters)
+        .increment();
+  }
+}

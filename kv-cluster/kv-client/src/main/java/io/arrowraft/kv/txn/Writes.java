@@ -1,0 +1,37 @@
+package io.arrowraft.kv.txn;
+
+import io.arrowraft.keys.Bytes;
+import java.util.List;
+
+/**
+ * The writes that a transaction commits.
+ *
+ * @param mutations the mutations in key order; at least one
+ * @param primary the key whose commit decides the outcome; a key that leaves a lock, if there is
+ *     one
+ * @param forUpdateTs the highest timestamp at which keys were pessimistically locked; 0 if none was
+ * @param order which other commits this commit must follow
+ * @param onePhase whether to try one-phase commit even if the client's options do not enable it
+ */
+record Writes(
+    long startTs,
+    List<Mutation> mutations,
+    Bytes primary,
+    long forUpdateTs,
+    CommitOrder order,
+    boolean onePhase) {
+  Writes {
+    mutations = List.copyOf(mutations);
+  }
+
+  /** Returns the writes of an optimistic transaction, which holds no locks yet. */
+  static Writes optimistic(long startTs, List<Mutation> mutations, CommitOrder order) {
+    Bytes primary =
+        mutations.stream().filter(Mutation::leavesLock).findFirst().orElse(mutations.get(0)).key();
+    return new Writes(startTs, mutations, primary, 0, order, false);
+  }
+
+  boolean isPessimistic() {
+    return forUpdateTs != 0;
+  }
+}

@@ -1,0 +1,111 @@
+package io.arrowraft.kv.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.ReadPreference;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.KvClient;
+import io.arrowraft.kv.fake.FakeCluster;
+import io.arrowraft.kv.fake.FakeCluster.Fault;
+import io.arrowraft.kv.fake.VirtualWorld;
+import io.arrowraft.proto.errorpb.Error;
+import io.arrowraft.proto.errorpb.ReadIndexNotReady;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ReadPreferenceTest {
+  private final VirtualWorld world = new VirtualWorld();
+  private final FakeCluster cluster = new FakeCluster(world);
+
+  @Test
+  void readsOnlyFromLeaderWithLeaderPreference() {
+    KvClient client = client(ReadPreference.leader());
+    write(client);
+
+    assertThat(read(client)).isEqualTo(value());
+    assertThat(cluster.replicaReads()).isEmpty();
+  }
+
+  @Test
+  void readsFromFollowersInRoundRobinOrder() {
+    KvClient client = client(ReadPreference.followers());
+    write(client);
+
+    for (int i = 0; i < 4; i++) {
+      assertThat(read(client)).isEqualTo(value());
+    }
+
+    assertThat(cluster.replicaReads()).containsExactly(2L, 3L, 2L, 3L);
+  }
+
+  @Test
+  void readsFromReplicaWithMatchingLabels() {
+    KvClient client = client(ReadPreference.nearest(Map.of("zone", "z3")));
+    write(client);
+
+    read(client);
+    read(client);
+
+    assertThat(cluster.replicaReads()).containsExactly(3L, 3L);
+  }
+
+  @Test
+  void prefersLeaderAmongEquallyNearReplicas() {
+    KvClient client = client(ReadPreference.nearest(Map.of("zone", "elsewhere")));
+    write(client);
+
+    read(client);
+
+    assertThat(cluster.replicaReads()).isEmpty();
+  }
+
+  @Test
+  void fallsBackToLeaderWhenReplicaRejectsRead() {
+    KvClient client = client(ReadPreference.followers());
+    write(client);
+    cluster.regionError(
+        "RawGet",
+        Error.newBuilder()
+            .setReadIndexNotReady(ReadIndexNotReady.newBuilder().setRegionId(1))
+            .build());
+
+    assertThat(read(client)).isEqualTo(value());
+    assertThat(cluster.replicaReads()).isEmpty();
+  }
+
+  @Test
+  void fallsBackToLeaderWhenReplicaStoreIsDown() {
+    KvClient client = client(ReadPreference.nearest(Map.of("zone", "z2")));
+    write(client);
+    cluster.stop(2);
+
+    assertThat(read(client)).isEqualTo(value());
+  }
+
+  @Test
+  void fallsBackToLeaderWhenReplicaResponseIsLost() {
+    KvClient client = client(ReadPreference.followers());
+    write(client);
+    cluster.fault("RawGet", Fault.LOSE_ANSWER);
+
+    assertThat(read(client)).isEqualTo(value());
+    assertThat(cluster.replicaReads()).containsExactly(2L);
+  }
+
+  private KvClient client(ReadPreference reads) {
+    return cluster.client(ClientOptions.of(FakeCluster.PD_ADDRESS).withReads(reads));
+  }
+
+  private void write(KvClient client) {
+    world.await(client.raw().put(Bytes.ofUtf8("a"), value()));
+  }
+
+  private Bytes read(KvClient client) {
+    return world.await(client.raw().get(Bytes.ofUtf8("a"))).orElseThrow();
+  }
+
+  private static Bytes value() {
+    return Bytes.ofUtf8("1");
+  }
+}

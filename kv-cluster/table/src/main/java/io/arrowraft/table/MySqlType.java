@@ -1,0 +1,17 @@
+package io.arrowraft.table;
+
+import java.util.List;
+
+/**
+ * The type with which a column was declared in MySQL's syntax, such as {@code int unsigned} or
+ * {@code enum('a','b')}. Several of them are stored as one {@link DataType}.
+ *
+ * @param name in lower case
+ * @param arguments as SQL literals
+ */
+public record MySqlType(String name, List<String> arguments, boolean unsigned) {
+  public MySqlType {
+    arguments = List.copyOf(arguments);
+    SchemaStrings.checkedBytes("The type " + name, name + String.join(",", arguments));
+  }
+}

@@ -1,0 +1,2 @@
+/** Computes the schemas that a table passes through while it is altered. All functions are pure. */
+package io.arrowraft.table.change;

@@ -1,0 +1,241 @@
+package io.arrowraft.table.collation;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.PrimitiveIterator;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * A collation that keys, stores and the SQL server evaluate identically. The names of MySQL's
+ * collations have the meaning that they have in MySQL 8.4. Schemas and plans store the names of
+ * these constants. Thread-safe.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // The tables are immutable, and only loaded late.
+public enum Collation {
+  /** MySQL's default. Ignores case and accents. */
+  UTF8MB4_0900_AI_CI("UNICODE_CI_AI", "uca-9.0.0"),
+  /** Ignores case. */
+  UTF8MB4_0900_AS_CI("UNICODE_CI", "uca-9.0.0", "uca-9.0.0-2"),
+  /** Sorts alphabetically, and distinguishes case and accents. */
+  UTF8MB4_0900_AS_CS("UNICODE", "uca-9.0.0", "uca-9.0.0-2", "uca-9.0.0-3"),
+  /** Ignores case, accents and trailing spaces. All characters above U+FFFF are equal. */
+  UTF8MB4_UNICODE_CI("UNICODE_CI_AI_RTRIM", "uca-4.0.0"),
+  /** Ignores case, accents and trailing spaces. */
+  UTF8MB4_UNICODE_520_CI("UNICODE_CI_AI_RTRIM", "uca-5.2.0"),
+  /** Like {@link #UTF8MB4_UNICODE_CI}, but compares one character at a time. */
+  UTF8MB4_GENERAL_CI("UNICODE_CI_AI_RTRIM", "general-1"),
+  /** Compares code points, and ignores trailing spaces. */
+  UTF8MB4_BIN("UTF8_BINARY_RTRIM"),
+  /** Spark's collation that compares lowercase code points, as of Unicode 17. */
+  UTF8_LCASE("UTF8_LCASE", "lowercase-17");
+
+  private final String sparkName;
+  private final List<String> levelNames;
+  private final boolean padsSpaces;
+  private final boolean wide;
+  private volatile Tables tables;
+
+  /**
+   * @param fold maps each code point to the one that represents all with the same weights
+   * @param space see {@link SortKeyWriter}
+   */
+  private record Tables(List<WeightTable> levels, WeightTable fold, int space) {}
+
+  Collation(String sparkName, String... levelNames) {
+    this.sparkName = sparkName;
+    this.levelNames = List.of(levelNames);
+    this.padsSpaces = sparkName.endsWith("_RTRIM");
+    this.wide = levelNames.length > 0 && levelNames[0].startsWith("uca");
+  }
+
+  /**
+   * Looks up a name of MySQL or Spark, in any case. A name of Spark selects the first collation
+   * that it stands for.
+   */
+  public static Optional<Collation> named(String name) {
+    for (Collation each : values()) {
+      if (each.name().equalsIgnoreCase(name) || each.sparkName.equalsIgnoreCase(name)) {
+        return Optional.of(each);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the closest collation that Spark has. It agrees with this one on the equality of
+   * printable ASCII strings.
+   */
+  public String sparkName() {
+    return sparkName;
+  }
+
+  /** Returns the name as the SQL server shows it. */
+  public String sqlName() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the version of the weights, which a schema records. */
+  public String weights() {
+    return levelNames.isEmpty() ? "code-points" : levelNames.get(levelNames.size() - 1);
+  }
+
+  public boolean ignoresCase() {
+    return name().endsWith("_CI") || this == UTF8_LCASE;
+  }
+
+  private Tables tables() {
+    Tables loaded = tables;
+    if (loaded == null) {
+      boolean plain = levelNames.isEmpty();
+      List<WeightTable> levels =
+          plain
+              ? List.of(WeightTable.CODE_POINTS)
+              : levelNames.stream().map(WeightTable::named).toList();
+      loaded =
+          new Tables(
+              levels,
+              plain ? WeightTable.CODE_POINTS : WeightTable.named(weights() + "-fold"),
+              padsSpaces ? levels.get(0).of(' ')[0] : -1);
+      tables = loaded;
+    }
+    return loaded;
+  }
+
+  /** Returns the sort key of a string in UTF-8. Sort keys are compared as unsigned bytes. */
+  public byte[] sortKey(byte[] text) {
+    Buffer key = new Buffer(2 * text.length);
+    sortKey(text, text.length, key);
+    return key.toArray();
+  }
+
+  public byte[] sortKey(String text) {
+    return sortKey(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Passes the bytes of the sort key of the first {@code length} bytes of a string to a consumer.
+   */
+  public void sortKey(byte[] text, int length, IntConsumer key) {
+    List<WeightTable> levels = tables().levels();
+    SortKeyWriter writer = new SortKeyWriter(key, wide, tables().space());
+    for (int level = 0; level < levels.size(); level++) {
+      if (level > 0) {
+        writer.add(0);
+      }
+      addWeights(levels.get(level), text, length, writer);
+    }
+    writer.finish();
+  }
+
+  /**
+   * Returns the bytes with which the sort key of each string that is {@code LIKE 'start%'} begins.
+   */
+  public byte[] sortKeyPrefix(byte[] start) {
+    Buffer key = new Buffer(2 * start.length);
+    addWeights(
+        tables().levels().get(0),
+        start,
+        start.length,
+        new SortKeyWriter(key, wide, tables().space()));
+    return key.toArray();
+  }
+
+  private static void addWeights(WeightTable table, byte[] text, int length, SortKeyWriter writer) {
+    for (int at = 0; at < length; at += CodePoints.length(text, at, length)) {
+      for (int weight : table.of(CodePoints.at(text, at, length))) {
+        writer.add(weight);
+      }
+    }
+  }
+
+  /**
+   * Returns the character that represents all characters that are equal to the given one. MySQL's
+   * {@code LIKE} compares one character at a time, so it is a binary {@code LIKE} on folded
+   * strings. An ASCII character is represented by one.
+   */
+  public int fold(int codePoint) {
+    return tables().fold().of(codePoint)[0];
+  }
+
+  /** Folds each character of a string. */
+  public String fold(String text) {
+    StringBuilder folded = new StringBuilder(text.length());
+    text.codePoints().forEach(codePoint -> folded.appendCodePoint(fold(codePoint)));
+    return folded.toString();
+  }
+
+  /**
+   * Folds a pattern of {@code LIKE}, except for its wildcards. The result has a backslash as its
+   * escape character. An escape character before an ordinary character, or at the end, is treated
+   * as in MySQL.
+   */
+  public String foldPattern(String pattern, int escape) {
+    StringBuilder folded = new StringBuilder(pattern.length());
+    PrimitiveIterator.OfInt remaining = pattern.codePoints().iterator();
+    while (remaining.hasNext()) {
+      int next = remaining.nextInt();
+      boolean escaped = next == escape && remaining.hasNext();
+      if (!escaped && (next == '%' || next == '_')) {
+        folded.appendCodePoint(next);
+      } else {
+        int literal = fold(escaped ? remaining.nextInt() : next);
+        folded.append("%_\\".indexOf(literal) >= 0 ? "\\" : "").appendCodePoint(literal);
+      }
+    }
+    return folded.toString();
+  }
+
+  /**
+   * Returns a string that resembles those with a sort key, for error messages. Its case and accents
+   * may differ.
+   */
+  public String describe(byte[] sortKey) {
+    WeightTable primary = tables().levels().get(0);
+    int[] weights = SortKeyWriter.weightsOf(sortKey, wide, tables().space());
+    StringBuilder text = new StringBuilder();
+    for (int at = 0; at < weights.length; at++) {
+      int[] found = primary.codePointsWith(weights[at]).toArray();
+      if (found.length == 0 && at + 1 < weights.length) {
+        // Ideographs have two weights.
+        found = primary.codePointsWith(weights[at], weights[++at]).toArray();
+      }
+      IntPredicate isUsual =
+          each ->
+              (each >= 'a' && each <= 'z')
+                  || Character.UnicodeBlock.CJK_UNIFIED_IDEOGRAPHS.equals(
+                      Character.UnicodeBlock.of(each));
+      text.appendCodePoint(
+          IntStream.concat(IntStream.of(found).filter(isUsual), IntStream.of(found))
+              .findFirst()
+              .orElse(CodePoints.REPLACEMENT));
+    }
+    return text.toString();
+  }
+
+  /** Unlike {@code ByteArrayOutputStream}, it does not synchronize for each byte. */
+  private static final class Buffer implements IntConsumer {
+    private byte[] bytes;
+    private int length;
+
+    Buffer(int expected) {
+      bytes = new byte[expected + Long.BYTES];
+    }
+
+    @Override
+    public void accept(int value) {
+      if (length == bytes.length) {
+        bytes = Arrays.copyOf(bytes, 2 * length);
+      }
+      bytes[length++] = (byte) value;
+    }
+
+    byte[] toArray() {
+      return Arrays.copyOf(bytes, length);
+    }
+  }
+}

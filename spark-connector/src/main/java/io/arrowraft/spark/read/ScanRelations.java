@@ -1,0 +1,24 @@
+package io.arrowraft.spark.read;
+
+import io.arrowraft.spark.shared.catalyst.Trees;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+
+/** Finds and replaces the connector's scan in a node of a logical plan. */
+public final class ScanRelations {
+  private ScanRelations() {}
+
+  public static Optional<TikvScan> scanOf(LogicalPlan plan) {
+    return plan instanceof DataSourceV2ScanRelation relation
+            && relation.scan() instanceof TikvScan scan
+        ? Optional.of(scan)
+        : Optional.empty();
+  }
+
+  /** Returns a copy of the relation with a different scan. */
+  public static LogicalPlan withScan(LogicalPlan relation, TikvScan scan) {
+    return Trees.copy(relation, Map.of("scan", old -> scan));
+  }
+}

@@ -1,0 +1,133 @@
+package io.arrowraft.spark.shared.ddl;
+
+import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.write.transaction.GeneratedValues;
+import io.arrowraft.table.ColumnGenerator;
+import io.arrowraft.table.TableSchema;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
+import org.apache.spark.sql.catalyst.util.ResolveDefaultColumns;
+import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.ColumnDefaultValue;
+import org.apache.spark.sql.connector.catalog.DefaultValue;
+import org.apache.spark.sql.connector.expressions.LiteralValue;
+import org.apache.spark.sql.types.DataType;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Converts table columns and their default values to and from Spark's representation. */
+public final class ColumnDefaults {
+  /**
+   * Marks a default that is only a placeholder for a generated value. Copies of the column keep the
+   * text of the default.
+   */
+  private static final String PLACEHOLDER = "/* placeholder for a generated value */)";
+
+  /** The functions that take the place of literals for nested types and VARIANT. */
+  private static final Set<String> CONSTRUCTORS =
+      Set.of("array", "map", "struct", "named_struct", "parse_json");
+
+  private ColumnDefaults() {}
+
+  public static Column[] columns(TableSchema table) {
+    return table.columns().stream().map(column -> column(table, column)).toArray(Column[]::new);
+  }
+
+  private static Column column(TableSchema table, io.arrowraft.table.Column column) {
+    return Column.create(
+        column.name(),
+        SparkTypes.declared(column.declared()),
+        column.nullable(),
+        column.comment().orElse(null),
+        defaultOf(table, column).orElse(null),
+        null);
+  }
+
+  private static Optional<ColumnDefaultValue> defaultOf(
+      TableSchema table, io.arrowraft.table.Column column) {
+    DataType type = SparkTypes.toSpark(column.type());
+    Optional<Literal> placeholder =
+        GeneratedValues.placeholder(table, column)
+            .map(value -> CatalystValues.literal(value, type));
+    if (placeholder.isEmpty()) {
+      return column
+          .defaultValue()
+          .map(value -> CatalystValues.literal(value, type))
+          .map(
+              value ->
+                  new ColumnDefaultValue(
+                      CatalystValues.sql(value), new LiteralValue<>(value.value(), type)));
+    }
+    // Spark displays the SQL text, but evaluates the expression. Files that are written from the
+    // table
+    // record the last argument as the value for missing data, so it must not be the placeholder.
+    String sql =
+        column.generator().orElse(null) instanceof ColumnGenerator.Default given
+            ? ExpressionTranslator.sql(given.expression(), table)
+            : "(" + CatalystValues.sql(placeholder.get()) + " " + PLACEHOLDER;
+    return Optional.of(
+        new ColumnDefaultValue(
+            sql,
+            new LiteralValue<>(placeholder.get().value(), type),
+            new LiteralValue<>(null, type)));
+  }
+
+  static boolean hasPlaceholderDefault(Column column) {
+    return column.defaultValue() != null
+        && column.defaultValue().getSql() != null
+        && column.defaultValue().getSql().endsWith(PLACEHOLDER);
+  }
+
+  /** The default of a column. Both components are empty for NULL, and at most one is present. */
+  record Translated(Optional<Object> constant, Optional<ColumnGenerator> generator) {}
+
+  /**
+   * Translates the default in a statement. A constant is evaluated now. Any other expression is
+   * stored, so that writers evaluate it.
+   *
+   * @param given the default, or null if there is none
+   */
+  static Translated translate(String column, DataType type, DefaultValue given) {
+    if (given == null) {
+      return new Translated(Optional.empty(), Optional.empty());
+    }
+    if (given.getSql() == null) {
+      throw CreateTableTranslator.unsupported(
+          "The default of column " + column + " has no SQL text. Declare it in SQL.");
+    }
+    if (!isLiteralExpression(new CatalystSqlParser().parseExpression(given.getSql()))) {
+      ExpressionTranslator expression =
+          new ExpressionTranslator("column " + column, given.getSql());
+      if (!expression.isConstant()) {
+        return new Translated(
+            Optional.empty(), Optional.of(new ColumnGenerator.Default(expression.translate())));
+      }
+    }
+    Expression constant = ResolveDefaultColumns.analyze(column, type, given.getSql(), "DEFAULT");
+    return new Translated(Optional.ofNullable(evaluate(column, constant)), Optional.empty());
+  }
+
+  /** Returns the value of a constant expression as the Java type that the client accepts. */
+  static Object evaluate(String column, Expression constant) {
+    Object[] value = {constant.eval(InternalRow.empty())};
+    return SparkValues.value(new GenericInternalRow(value), 0, constant.dataType(), column);
+  }
+
+  private static boolean isLiteralExpression(Expression parsed) {
+    boolean isAllowed =
+        parsed instanceof UnresolvedFunction function
+            ? CONSTRUCTORS.contains(function.nameParts().mkString(".").toLowerCase(Locale.ROOT))
+            : parsed instanceof Literal || !parsed.children().isEmpty();
+    return isAllowed
+        && CollectionConverters.asJava(parsed.children()).stream()
+            .allMatch(ColumnDefaults::isLiteralExpression);
+  }
+}
