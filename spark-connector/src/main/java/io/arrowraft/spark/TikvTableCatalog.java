@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.catalog.KeyValueView;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.catalog.StagedTikvTable;
@@ -16,6 +17,7 @@ import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.ddl.AlterTableTranslator;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
+import io.arrowraft.spark.shared.ddl.InheritedKeys;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -232,7 +234,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
   @Override
   public Table createTable(Identifier identifier, TableInfo info)
       throws TableAlreadyExistsException {
-    return create(identifier, info, info.properties());
+    return create(identifier, definition(identifier, info, info.properties()));
   }
 
   /**
@@ -245,13 +247,20 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
     Map<String, String> properties =
         new TreeMap<>(source instanceof TikvTable ? source.properties() : Map.of());
     properties.putAll(info.properties());
-    return create(identifier, info, properties);
+    TableDefinition copy = definition(identifier, info, properties);
+    return create(
+        identifier,
+        source instanceof TikvTable own ? InheritedKeys.addToCopy(copy, own.tableSchema()) : copy);
   }
 
-  private Table create(Identifier identifier, TableInfo info, Map<String, String> properties)
+  private TableDefinition definition(
+      Identifier identifier, TableInfo info, Map<String, String> properties) {
+    return CreateTableTranslator.definition(names().newName(identifier), info, properties);
+  }
+
+  private Table create(Identifier identifier, TableDefinition definition)
       throws TableAlreadyExistsException {
-    if (!cluster.createTable(
-        CreateTableTranslator.definition(names().newName(identifier), info, properties))) {
+    if (!cluster.createTable(definition)) {
       throw new TableAlreadyExistsException(identifier);
     }
     try {

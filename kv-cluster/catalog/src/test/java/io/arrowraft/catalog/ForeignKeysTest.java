@@ -240,4 +240,20 @@ class ForeignKeysTest {
       return written.thenCompose(done -> paused);
     }
   }
+
+  @Test
+  void removesAKeyAgainWhileAWriterOfAChildWaitsForIt() {
+    TableHandle children = children(ReferentialAction.CASCADE);
+    PessimisticTransaction remover = world.await(fixture.client.beginPessimistic());
+    PessimisticTransaction adder = world.await(fixture.client.beginPessimistic());
+    world.await(parents.delete(remover, 1L));
+    CompletableFuture<?> insert = children.insert(adder, row(1, 1L));
+    world.advance(Duration.ofMillis(100));
+
+    world.await(parents.insert(remover, row(1, null)));
+    world.await(parents.delete(remover, 1L));
+    world.await(remover.commit());
+
+    assertFails(() -> world.await(insert), ErrorCode.NO_PARENT_ROW);
+  }
 }

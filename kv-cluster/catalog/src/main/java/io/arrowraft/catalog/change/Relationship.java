@@ -5,6 +5,7 @@ import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableConstraint.ForeignKey;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -76,6 +77,22 @@ record Relationship(ForeignKey key, TableSchema child, Optional<TableSchema> par
         .flatMap(each -> Stream.concat(Stream.of(each.child), each.parent.stream()))
         .map(TableSchema::tableId)
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Fails if the rows of one of the tables are about to be replaced, so that checking them would
+   * prove nothing. A replacement closes its table before it calls this method, so at least one of
+   * two concurrent changes sees the other.
+   */
+  void requireOpen() {
+    for (TableSchema table : Stream.concat(Stream.of(child), parent.stream()).toList()) {
+      if (table.state() != SchemaState.PUBLIC) {
+        throw SchemaChangeException.of(
+            SchemaChangeException.Kind.OTHER,
+            "Foreign key %s cannot be checked while the rows of table %s are being replaced. Retry when that has finished."
+                .formatted(key.name(), table.tableName()));
+      }
+    }
   }
 
   /** Resolves the key, or throws a {@link SchemaChangeException} if it does not fit its tables. */

@@ -82,8 +82,11 @@ final class RowValidation {
         key ->
             SchemaRecords.find(snapshot, key.parent())
                 .thenCompose(
-                    parent ->
-                        requireParents(snapshot, new Relationship(key, table, parent), rows)));
+                    parent -> {
+                      Relationship tables = new Relationship(key, table, parent);
+                      tables.requireOpen();
+                      return requireParents(snapshot, tables, rows);
+                    }));
   }
 
   /**
@@ -93,6 +96,7 @@ final class RowValidation {
    */
   CompletableFuture<Void> requireParents(
       Relationship tables, Supplier<CompletableFuture<Void>> beforePage) {
+    tables.requireOpen();
     return requireParents(
         tables, TableKeys.tableRange(tables.child().tableId()).start(), beforePage);
   }

@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,9 @@ final class ChildActions {
   private final TableWriter parent;
   private final WritableTransaction transaction;
 
+  /** Whether the keys stay, and only the writers of their children must be excluded. */
+  private final boolean locksOnly;
+
   /**
    * A reference that no longer has a parent row.
    *
@@ -64,7 +68,8 @@ final class ChildActions {
   private record Removal(
       List<Object> reference, Bytes parentKey, KeyRange children, Object[] newParent) {}
 
-  ChildActions(TableWriter parent) {
+  ChildActions(TableWriter parent, boolean locksOnly) {
+    this.locksOnly = locksOnly;
     this.parent = parent;
     this.transaction = parent.transaction();
   }
@@ -84,9 +89,13 @@ final class ChildActions {
                 .related(name)
                 .thenCompose(
                     child ->
-                        child.isPresent()
-                            ? child.get().writing(() -> apply(child.get(), rows))
-                            : withoutChild(name, rows)));
+                        locksOnly
+                            ? child
+                                .map(found -> apply(found, rows))
+                                .orElse(CompletableFuture.completedFuture(null))
+                            : child.isPresent()
+                                ? child.get().writing(() -> apply(child.get(), rows))
+                                : withoutChild(name, rows)));
   }
 
   private CompletableFuture<Void> apply(TableWriter child, List<RowChange.Diff> rows) {
@@ -209,8 +218,23 @@ final class ChildActions {
   private CompletableFuture<Void> remove(
       ForeignKeyLink link, TableWriter child, List<Removal> removals) {
     Removed removed = transaction.check(Removed.class, Removed.class, Removed::new);
+    // While the transaction holds a removal lock, later writers of children wait for it.
+    List<Removal> exposed =
+        removals.stream().filter(each -> !removed.isExcluded(each, transaction)).toList();
     removals.forEach(each -> removed.children.put(each.children().start(), each));
-    return exclude(removals, 0).thenCompose(excluded -> visit(link, child, removals));
+    return exclude(exposed, 0)
+        .thenCompose(
+            done -> {
+              exposed.forEach(
+                  each ->
+                      removed
+                          .excluded
+                          .computeIfAbsent(each.parentKey(), key -> new HashSet<>())
+                          .add(each.children().start()));
+              return locksOnly
+                  ? CompletableFuture.completedFuture(null)
+                  : visit(link, child, removals);
+            });
   }
 
   /** Takes the removal locks, at a time when no other transaction is writing a child. */
@@ -219,6 +243,9 @@ final class ChildActions {
         removals.stream().map(each -> TableKeys.removalLock(each.parentKey())).toList();
     if (!(transaction instanceof PessimisticTransaction locking)) {
       locks.forEach(((OptimisticTransaction) transaction)::lock);
+      return CompletableFuture.completedFuture(null);
+    }
+    if (removals.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     List<Bytes> fresh = locks.stream().filter(key -> !locking.holds(key)).toList();
@@ -377,6 +404,21 @@ final class ChildActions {
   /** The ranges of children that must be empty at the commit, if their parent is still removed. */
   private static final class Removed implements CommitCheck {
     private final Map<Bytes, Removal> children = new ConcurrentSkipListMap<>();
+
+    /**
+     * For each parent key, the starts of the ranges whose writers its removal lock has excluded.
+     */
+    private final Map<Bytes, Set<Bytes>> excluded = new ConcurrentSkipListMap<>();
+
+    boolean isExcluded(Removal removal, WritableTransaction transaction) {
+      Bytes key = removal.parentKey();
+      // A rollback to a savepoint may have released the lock.
+      if (!(transaction instanceof PessimisticTransaction locking
+          && locking.holds(TableKeys.removalLock(key)))) {
+        excluded.remove(key);
+      }
+      return excluded.getOrDefault(key, Set.of()).contains(removal.children().start());
+    }
 
     @Override
     public List<KeyRange> watched(OwnWrites writes) {

@@ -329,6 +329,27 @@ public final class TableHandle {
         });
   }
 
+  /**
+   * Waits for the transactions that are writing children of locked rows, and makes later ones wait
+   * for this transaction. It sends no request unless a foreign key refers to the table.
+   *
+   * @param rows a result of {@link #lockRows}
+   */
+  public CompletableFuture<Void> excludeChildren(
+      WritableTransaction transaction, Map<Bytes, Bytes> rows) {
+    return reading(
+        transaction,
+        view ->
+            view.refersToItself() || !schemas.fence(transaction).children().isEmpty()
+                ? new TableWriter(
+                        tables,
+                        view,
+                        transaction,
+                        WriteOptions.of(WriteOptions.ForeignKeys.CASCADING))
+                    .excludeChildren(rows)
+                : CompletableFuture.completedFuture(null));
+  }
+
   /** Locks and reads the row that an update or upsert of {@code row} would replace. */
   public CompletableFuture<Optional<Row>> replacedBy(WritableTransaction transaction, Row row) {
     return reading(

@@ -181,8 +181,20 @@ final class TableWriter {
     return !hasForeignKeys()
         ? written
         : written
-            .thenCompose(done -> new ChildActions(this).apply(removals))
+            .thenCompose(done -> new ChildActions(this, /* locksOnly= */ false).apply(removals))
             .thenCompose(done -> new ParentChecks(this).require(change.rows()));
+  }
+
+  /** See {@link TableHandle#excludeChildren}. */
+  CompletableFuture<Void> excludeChildren(Map<Bytes, Bytes> rows) {
+    return new ChildActions(this, /* locksOnly= */ true)
+        .apply(
+            rows.entrySet().stream()
+                .map(
+                    row ->
+                        new RowChange.Diff(
+                            codec.decodeValues(row.getKey(), row.getValue()), null, null))
+                .toList());
   }
 
   /** Same as {@link #apply(RowChange)}, but undoes the writes if it fails. */

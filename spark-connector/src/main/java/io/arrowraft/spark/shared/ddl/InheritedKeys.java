@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,28 @@ public final class InheritedKeys {
     return keepsKey && !key.isEmpty() && hasColumns(table, key, "primary key")
         ? withKey(indexed, key, old)
         : indexed;
+  }
+
+  /** Adds to a copy of a table's definition what Spark's description of the table omits. */
+  public static TableDefinition addToCopy(TableDefinition copy, TableSchema source) {
+    return new TableDefinition(
+        copy.name(),
+        withColumns(copy, source).columns(),
+        copy.primaryKey(),
+        copy.indexes().stream()
+            .map(
+                own ->
+                    source
+                        .index(own.name())
+                        .map(
+                            index ->
+                                new IndexDefinition(
+                                    own.name(), own.unique(), index.partsIn(source)))
+                        .orElse(own))
+            .toList(),
+        copy.autoId(),
+        copy.properties(),
+        copy.constraints());
   }
 
   private static TableDefinition withColumns(TableDefinition table, TableSchema old) {
@@ -130,6 +153,9 @@ public final class InheritedKeys {
       }
     }
     Map<String, String> properties = new TreeMap<>(table.properties());
+    for (String name : List.of(TableProperties.MYSQL_COLLATION, TableCatalog.PROP_COLLATION)) {
+      properties.computeIfAbsent(name, old.properties()::get);
+    }
     if (Partitioning.of(properties).isEmpty()) {
       Partitioning.of(old.properties())
           .filter(clause -> hasColumns(table, clause.columns(), clause.kind().clause()))

@@ -51,6 +51,9 @@ public final class TableProperties {
               PropertyNames.INTERPRETED.stream())
           .toList();
 
+  /** The name in MySQL of the collation that new columns inherit. */
+  public static final String MYSQL_COLLATION = "mysql.collation";
+
   private TableProperties() {}
 
   /**

@@ -28,16 +28,20 @@ import scala.Option;
  * also has the {@link RowIdColumn} at its end if the query refers to that by name.
  *
  * @param lock present if the query must lock the rows that it returns from this relation
+ * @param excludesChildren whether the lock also blocks the writers of rows that refer to these rows
  * @param timestamp the timestamp of {@code VERSION AS OF} or {@code TIMESTAMP AS OF}, at which this
  *     relation must be read instead of at the statement's
  */
 public record SqlTable(
-    TableSchema tableSchema, Optional<LockWaitPolicy> lock, OptionalLong timestamp)
+    TableSchema tableSchema,
+    Optional<LockWaitPolicy> lock,
+    boolean excludesChildren,
+    OptionalLong timestamp)
     implements SupportsMetadataColumns, UnsizedTable {
 
   /** Returns a table for a plain read. */
   public static SqlTable of(TableSchema schema) {
-    return new SqlTable(schema, Optional.empty(), OptionalLong.empty());
+    return new SqlTable(schema, Optional.empty(), false, OptionalLong.empty());
   }
 
   /** Returns the table that a leaf of a plan reads. */
@@ -45,12 +49,12 @@ public record SqlTable(
     return (SqlTable) relation.table();
   }
 
-  public SqlTable locked(LockWaitPolicy policy) {
+  public SqlTable locked(LockWaitPolicy policy, boolean withChildren) {
     if (timestamp.isPresent()) {
       throw SqlError.UNSUPPORTED.exception(
           "Rows of %s cannot be locked in a time travel query. Remove AS OF.", name());
     }
-    return new SqlTable(tableSchema, Optional.of(policy), timestamp);
+    return new SqlTable(tableSchema, Optional.of(policy), withChildren, timestamp);
   }
 
   /** Creates a leaf with new attributes. */

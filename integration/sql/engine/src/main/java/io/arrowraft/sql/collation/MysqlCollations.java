@@ -2,6 +2,7 @@ package io.arrowraft.sql.collation;
 
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
+import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.collation.Collation;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class MysqlCollations {
    * The property of a table or a database with the collation that its new columns or tables
    * inherit.
    */
-  public static final String PROPERTY = "mysql.collation";
+  public static final String PROPERTY = TableProperties.MYSQL_COLLATION;
 
   private MysqlCollations() {}
 

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -174,6 +175,11 @@ final class RowLocks {
     Set<Bytes> skipped = run.fetch(rounds.lock(run.context().table(table), asRead, wait));
     skipped.forEach(key -> run.account(BufferMemory.ENTRY_BYTES + key.length()));
     run.skippedRows().addAll(skipped);
+    if (!rounds.isStale()) {
+      asRead.keySet().removeAll(skipped);
+      asRead.values().removeIf(Objects::isNull);
+      run.afterLock(table, asRead);
+    }
     return !skipped.isEmpty();
   }
 }

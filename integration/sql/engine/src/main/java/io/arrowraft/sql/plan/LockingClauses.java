@@ -166,7 +166,8 @@ final class LockingClauses {
       }
       return table.lock().isPresent()
           ? plan
-          : Trees.copy(plan, Map.of("table", old -> table.locked(policy)));
+          : Trees.copy(
+              plan, Map.of("table", old -> table.locked(policy, /* withChildren= */ true)));
     }
     return plan.mapChildren(child -> lockAll(child, policy));
   }

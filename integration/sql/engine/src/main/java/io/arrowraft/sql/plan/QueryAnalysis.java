@@ -230,7 +230,7 @@ final class QueryAnalysis {
   private LogicalPlan stored(TableName name, OptionalLong timestamp) {
     StoredRelation stored = relations.stored(name, timestamp, Privilege.SELECT);
     if (stored instanceof StoredRelation.OfTable table) {
-      return new SqlTable(table.schema(), Optional.empty(), timestamp).relation();
+      return new SqlTable(table.schema(), Optional.empty(), false, timestamp).relation();
     }
     if (timestamp.isPresent()) {
       throw SqlError.UNSUPPORTED.exception("AS OF applies to tables, and %s is a view.", name);

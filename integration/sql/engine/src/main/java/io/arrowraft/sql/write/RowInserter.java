@@ -2,6 +2,7 @@ package io.arrowraft.sql.write;
 
 import io.arrowraft.catalog.row.KeyedRow;
 import io.arrowraft.catalog.row.TableWriteBatch;
+import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.sql.error.SqlError;
@@ -183,6 +184,7 @@ final class RowInserter {
       writer.flush();
     } catch (SqlException failure) {
       if (failure.getCause() instanceof InvalidRequestException rejected
+          && rejected.code() == ErrorCode.KEY_EXISTS
           && rejected.key().isPresent()) {
         Bytes key = rejected.key().get();
         for (int i = 0; i < rows.size(); i++) {

@@ -1,12 +1,17 @@
 package io.arrowraft.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.testing.RestrictedUser;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,5 +95,35 @@ class RestoreTableStatementIT {
             "CALL system.restore_table('t', NOW(3) - INTERVAL 100000 MICROSECOND)");
       }
     }
+  }
+
+  @Test
+  void concurrentRestoresOfAParentAndItsChildLeaveNoOrphan() throws Exception {
+    String early = now();
+    sql.run(
+        "CREATE TABLE c (id INT PRIMARY KEY, t INT, FOREIGN KEY (t) REFERENCES t (id))",
+        "INSERT INTO t VALUES (3, 'c')",
+        "INSERT INTO c VALUES (1, 3)");
+    String late = now();
+    sql.run("DELETE FROM c WHERE id = 1");
+    ExecutorService threads = Executors.newFixedThreadPool(2);
+    try (TestSession other = sql.another()) {
+      other.run("SET time_zone = '+05:00'");
+      List<Future<List<String>>> restores =
+          threads.invokeAll(
+              List.of(
+                  () -> sql.rows("CALL system.restore_table('t', " + early + ")"),
+                  () -> other.rows("CALL system.restore_table('c', " + late + ")")));
+      assertThatThrownBy(
+              () -> {
+                for (Future<?> restore : restores) {
+                  restore.get();
+                }
+              })
+          .hasMessageContaining("c_ibfk_1");
+    } finally {
+      threads.shutdown();
+    }
+    assertThat(sql.rows("SELECT * FROM c WHERE t NOT IN (SELECT id FROM t)")).isEmpty();
   }
 }

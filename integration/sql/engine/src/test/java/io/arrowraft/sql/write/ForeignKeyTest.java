@@ -8,6 +8,8 @@ import io.arrowraft.sql.testing.TestSession;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ForeignKeyTest extends WriteFixture {
   private void createFamily(String actions) {
@@ -126,5 +128,34 @@ final class ForeignKeyTest extends WriteFixture {
           .hasMessageContaining("Retry");
     }
     assertRows("SELECT id FROM p WHERE id = 3", "3");
+  }
+
+  @Test
+  void reportsAMissingParentOfARowWithAGeneratedKey() {
+    createFamily("");
+    sql.run(
+        "CREATE TABLE a (id INT AUTO_INCREMENT PRIMARY KEY, pid INT, FOREIGN KEY (pid) REFERENCES p (id))");
+    sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO a (pid) VALUES (9)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"id = 3", "id > 2"})
+  void lockingReadOfAParentExcludesTheWritersOfItsChildren(String condition) {
+    createFamily("ON DELETE CASCADE");
+    String lock = "SELECT * FROM p WHERE " + condition + " FOR UPDATE";
+    try (TestSession other = sql.another()) {
+      other.run("SET innodb_lock_wait_timeout = 1", "BEGIN");
+      sql.run("BEGIN", "UPDATE p SET n = 1 WHERE " + condition);
+      other.run("INSERT INTO c VALUES (40, 3)");
+      sql.run("SET innodb_lock_wait_timeout = 1");
+      sql.fails(SqlError.LOCK_WAIT_TIMEOUT, lock);
+      other.run("ROLLBACK");
+
+      assertThat(sql.rows(lock)).hasSize(1);
+      other.fails(SqlError.LOCK_WAIT_TIMEOUT, "INSERT INTO c VALUES (40, 3)");
+      other.run("INSERT INTO c VALUES (41, 1)");
+      sql.run("COMMIT");
+      other.run("INSERT INTO c VALUES (40, 3)");
+    }
   }
 }

@@ -184,9 +184,12 @@ class SparkScalarTypesIT extends ConcurrentCasesTestBase {
                 client.await(
                     table.autoCommit().upsert(table.row("x", "Bo", null, Period.ofMonths(1)))))
         .hasMessageContaining("INTERVAL '1' MONTH");
+    assertRejected("ALTER TABLE $t_exp ADD CONSTRAINT named CHECK (email <> 'ADA')", "named");
+    sql("CREATE TABLE $t_de (word STRING COLLATE de)");
     assertRejected(
-        "ALTER TABLE $t_exp ADD CONSTRAINT named CHECK (email <> 'x')",
+        "ALTER TABLE $t_de ADD CONSTRAINT named CHECK (word <> 'x')",
         "does not accept collated strings");
+    assertRejected("CREATE INDEX by_word ON $t_de (word)", "cannot be part of a key or an index");
   }
 
   private void voids() {
@@ -233,10 +236,11 @@ class SparkScalarTypesIT extends ConcurrentCasesTestBase {
     sql("DELETE FROM $t_col WHERE name = 'a'");
     sql("INSERT INTO $t_col REPLACE WHERE name = 'b' VALUES (5, 'b', 'b', NULL)");
     assertRows("SELECT id FROM $t_col", "4", "5");
-    assertRejected("CREATE INDEX by_name ON $t_col (name)", "Declare it with COLLATE UTF8_BINARY");
+    sql("CREATE INDEX by_name ON $t_col (name)");
+    assertRows("SELECT id FROM $t_col WHERE name = 'B'", "5");
     assertRejected(
         "ALTER TABLE $t_col ALTER COLUMN plain TYPE STRING COLLATE UNICODE",
-        "cannot be part of a key or an index");
+        "its collation cannot be changed in place");
   }
 
   private void defaultCollations() {
@@ -244,7 +248,9 @@ class SparkScalarTypesIT extends ConcurrentCasesTestBase {
     String namespace = "c." + name.replace('.', '_');
     sql("CREATE NAMESPACE " + namespace + " DEFAULT COLLATION UTF8_LCASE");
     String table = namespace + ".words";
-    assertRejected("CREATE TABLE " + table + " (word STRING PRIMARY KEY)", "COLLATE UTF8_BINARY");
+    sql("CREATE TABLE " + table + "_ci (word STRING PRIMARY KEY)");
+    sql("INSERT INTO " + table + "_ci VALUES ('a')");
+    assertRejected("INSERT INTO " + table + "_ci VALUES ('A')", "already");
     sql("CREATE TABLE " + table + " (word STRING COLLATE UTF8_BINARY PRIMARY KEY, text STRING)");
     sql("ALTER TABLE " + table + " ADD COLUMN more VARCHAR(3)");
     sql("INSERT INTO " + table + " VALUES ('a', 'x', 'y'), ('A', 'X', 'Y')");

@@ -90,12 +90,18 @@ class SparkTableRulesIT extends GuestTableTestBase {
                     .updateTime("changed")
                     .primaryKey("id"))
             .schema();
+    sql("ALTER TABLE $t_u SET TBLPROPERTIES ('mysql.collation' = 'utf8mb4_general_ci')");
     overwrite(
         "_u",
         "SELECT id, nullif('a', string(id)) AS tag, TIMESTAMP'2001-01-01' AS changed FROM range(4)");
     sql("CREATE TABLE $t_copy AS SELECT * FROM $t_u");
     overwrite("_u", "SELECT * FROM $t_copy");
     assertThat(client.await(client.tables().open(name + "_u")).schema().columns())
+        .isEqualTo(before.columns());
+    assertThat(texts("SHOW TBLPROPERTIES $t_u")).anyMatch(line -> line.contains("general_ci"));
+
+    sql("CREATE TABLE $t_like LIKE $t_u");
+    assertThat(client.await(client.tables().open(name + "_like")).schema().columns())
         .isEqualTo(before.columns());
 
     sql("UPDATE $t_u SET tag = if(id = 0, 'a', 'b') WHERE id < 2");

@@ -91,6 +91,9 @@ public final class TableScanOperator extends LocalOperator {
     this.timestamp = source.timestamp();
     this.onlyScan = onlyScan;
     this.wait = source.lock().orElse(null);
+    if (source.excludesChildren()) {
+      run.excludeChildrenOf(table.tableName());
+    }
     this.sizes = sizes;
     this.decoder = new CatalystRowDecoder(table, output, hints.columns());
     PathRanking ranking =
@@ -130,6 +133,7 @@ public final class TableScanOperator extends LocalOperator {
       List<Bytes> keys = choice.keys().points();
       Map<Bytes, Bytes> rows =
           run.fetch(handle().lockRows(run.context().transaction(), keys, wait));
+      run.afterLock(table.tableName(), rows);
       return rows(
           PageFetcher.inOrder(PairReader.pairs(rows), ordered && descending),
           this::untracked,

@@ -6,9 +6,11 @@ import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.limit.ValueBudget;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -24,6 +26,7 @@ public final class QueryRun {
   private final List<Runnable> resets = new ArrayList<>();
   private final Set<Bytes> skippedRows = new HashSet<>();
   private final List<RowOrigin.Stored> absentKeys = new ArrayList<>();
+  private final Set<TableName> parents = new HashSet<>();
   private StatementContext context;
   private Object[] parameters;
   private boolean readsLatest;
@@ -87,6 +90,18 @@ public final class QueryRun {
   /** Registers, during compilation, an action that discards the state of an operator. */
   public void onReset(Runnable action) {
     resets.add(action);
+  }
+
+  /** Makes {@link #afterLock} exclude the writers of a table's children, in every execution. */
+  public void excludeChildrenOf(TableName table) {
+    parents.add(table);
+  }
+
+  /** Must follow the locking of rows, with their stored values by key. */
+  public void afterLock(TableName table, Map<Bytes, Bytes> rows) {
+    if (parents.contains(table)) {
+      context.await(context.table(table).excludeChildren(context.transaction(), rows));
+    }
   }
 
   public StatementContext context() {

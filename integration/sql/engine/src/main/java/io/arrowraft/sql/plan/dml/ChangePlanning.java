@@ -188,7 +188,8 @@ final class ChangePlanning {
   private LogicalPlan lockTargets(LogicalPlan node) {
     for (FromTable table : tables) {
       if (table.relation == node && table.schema != null) {
-        return planning.relation(SqlTable.of(table.schema).locked(LockWaitPolicy.WAIT));
+        return planning.relation(
+            SqlTable.of(table.schema).locked(LockWaitPolicy.WAIT, /* withChildren= */ false));
       }
     }
     return isAboveTables(node) || node instanceof SubqueryAlias
