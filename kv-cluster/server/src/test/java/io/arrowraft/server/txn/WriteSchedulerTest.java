@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -305,11 +306,9 @@ class WriteSchedulerTest {
     assertThat(first).isNotDone();
 
     regions.applyHeld();
-    queued.remove(0).run();
+    runUntil(queued, again::isDone);
     assertThat(join(first)).isEqualTo(1);
     assertThat(join(second)).isEqualTo(1);
-    await(() -> !queued.isEmpty());
-    queued.remove(0).run();
     assertThat(join(again)).isEqualTo(2);
   }
 
@@ -332,11 +331,22 @@ class WriteSchedulerTest {
     regions.loseLeadership();
     regions.regainLeadership();
     regions.applyHeld();
-    queued.remove(0).run();
+    runUntil(queued, () -> first.isDone() && second.isDone());
     assertThatThrownBy(() -> join(first)).isInstanceOf(RegionErrorException.class);
     assertThatThrownBy(() -> join(second)).isInstanceOf(RegionErrorException.class);
     assertThat(regions.engine().get(ColumnFamily.RAW, key("a"))).isNull();
     assertThat(regions.engine().get(ColumnFamily.RAW, key("b"))).isNull();
+  }
+
+  /** Runs the tasks of a stepped loop as the workers queue them, until the condition holds. */
+  private static void runUntil(List<Runnable> queued, BooleanSupplier condition) {
+    await(
+        () -> {
+          if (!queued.isEmpty()) {
+            queued.remove(0).run();
+          }
+          return condition.getAsBoolean();
+        });
   }
 
   /** An event loop that only queues tasks, so that the test can run them one at a time. */
@@ -482,7 +492,7 @@ class WriteSchedulerTest {
     }
   }
 
-  private static void await(java.util.function.BooleanSupplier condition) {
+  private static void await(BooleanSupplier condition) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime()).isLessThan(end);
