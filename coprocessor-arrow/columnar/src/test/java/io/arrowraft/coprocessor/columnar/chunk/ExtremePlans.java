@@ -49,6 +49,7 @@ final class ExtremePlans extends RandomPlans {
       binary(CaseTable.encode(text -> text.toUpperCase(Locale.ROOT)));
   private static final Literal TO_LOWER =
       binary(CaseTable.encode(text -> text.toLowerCase(Locale.ROOT)));
+  private static final Literal COLLATION = Literal.of("utf8mb4_0900_as_cs");
   private static final Literal ZONE =
       binary(ZoneRulesCodec.encode(ZoneId.of("America/Sao_Paulo").getRules()));
 
@@ -162,8 +163,10 @@ final class ExtremePlans extends RandomPlans {
   @Override
   public Expression expression(DataType type, int depth) {
     if (type.equals(DataType.BINARY)) {
-      return call(
-          ScalarFunction.BYTES_OF, type, expression(DataType.STRING, Math.max(0, depth - 1)));
+      Expression text = expression(DataType.STRING, Math.max(0, depth - 1));
+      return oneIn(3)
+          ? call(ScalarFunction.SORT_KEY, type, text, COLLATION)
+          : call(ScalarFunction.BYTES_OF, type, text);
     }
     if (depth > 0 && type.equals(DataType.STRING) && oneIn(4)) {
       return call(
@@ -200,7 +203,7 @@ final class ExtremePlans extends RandomPlans {
         .forEach(each -> arguments.add(expression(each, depth - 1)));
     switch (function) {
       case UPPER -> arguments.set(1, TO_UPPER);
-      case SORT_KEY, FOLD -> arguments.set(1, Literal.of("utf8mb4_0900_as_cs"));
+      case SORT_KEY, FOLD -> arguments.set(1, COLLATION);
       case LOWER -> arguments.set(1, TO_LOWER);
       case AT_ZONE -> arguments.set(1, ZONE);
       case LPAD, RPAD -> arguments.set(1, Literal.of(DataType.INTEGER, size(10) - 3L));
