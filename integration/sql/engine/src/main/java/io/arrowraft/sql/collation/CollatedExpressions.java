@@ -8,7 +8,6 @@ import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -52,8 +51,6 @@ import scala.Option;
 
 /** Rewrites the expressions that compare, order or search strings. */
 record CollatedExpressions(Derivations collations) {
-  /** The methods of MySQL's functions that search their second argument for the first. */
-  private static final Set<String> SEARCHES = Set.of("locate", "findInSet");
 
   /** Rewrites one node, whose children have been rewritten. */
   Expression rewrite(Expression node) {
@@ -100,11 +97,16 @@ record CollatedExpressions(Derivations collations) {
               collation ->
                   CollationCalls.like(like.left(), like.right(), like.escapeChar(), collation))
           .orElse(node);
+    } else if (method.equals("locate") && node.children().size() == 3) {
+      return collations
+          .of(list(node.children()).subList(0, 2))
+          .map(collation -> locate((StaticInvoke) node, collation))
+          .orElse(node);
     } else if (node instanceof StringPredicate
         || node instanceof StringInstr
         || node instanceof StringLocate
         || node instanceof FindInSet
-        || SEARCHES.contains(method)) {
+        || method.equals("findInSet")) {
       return withOperands(node, 2, CollationCalls::folded);
     } else if (method.equals("compareText")) {
       return withOperands(
@@ -124,6 +126,22 @@ record CollatedExpressions(Derivations collations) {
       return node.withNewChildren(seq(arguments));
     }
     return node;
+  }
+
+  /** Selects the overload that takes a collation. */
+  private static Expression locate(StaticInvoke call, Collation collation) {
+    List<Expression> arguments = new ArrayList<>(list(call.children()));
+    arguments.add(new Literal(UTF8String.fromString(collation.sqlName()), DataTypes.StringType));
+    return new StaticInvoke(
+        call.staticObject(),
+        call.dataType(),
+        call.functionName(),
+        seq(arguments),
+        seq(List.of()),
+        true,
+        false,
+        true,
+        Option.empty());
   }
 
   /** Converts the first {@code count} children if they have a common collation. */

@@ -5,6 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

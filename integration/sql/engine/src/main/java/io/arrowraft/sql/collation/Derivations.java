@@ -5,6 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.DataType.Kind;

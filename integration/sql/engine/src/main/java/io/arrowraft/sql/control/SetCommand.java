@@ -1,6 +1,6 @@
 package io.arrowraft.sql.control;
 
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;

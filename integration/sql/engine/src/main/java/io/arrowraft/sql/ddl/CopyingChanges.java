@@ -5,7 +5,7 @@ import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.spark.shared.ddl.ColumnDefaults;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;

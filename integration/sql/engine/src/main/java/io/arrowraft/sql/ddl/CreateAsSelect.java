@@ -5,7 +5,7 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.collation.CollationRule;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.QueryPlan;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.catalog.change.SchemaChange;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.ddl.TableElement.IndexSpec;

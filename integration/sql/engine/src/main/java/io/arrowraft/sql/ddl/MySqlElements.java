@@ -29,7 +29,7 @@ import com.alibaba.druid.sql.ast.statement.SQLSelectOrderByItem;
 import com.alibaba.druid.sql.ast.statement.SQLUnique;
 import com.alibaba.druid.sql.dialect.mysql.ast.MysqlForeignKey;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlTableIndex;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;

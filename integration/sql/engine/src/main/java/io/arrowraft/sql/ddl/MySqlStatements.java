@@ -38,7 +38,7 @@ import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlAlterTableLock;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlAlterTableModifyColumn;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlCreateTableStatement;
 import com.alibaba.druid.sql.dialect.mysql.ast.statement.MySqlRenameTableStatement;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.TableKey;

@@ -2,7 +2,7 @@ package io.arrowraft.sql.ddl;
 
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.spark.shared.ddl.TableProperties;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.session.Privilege;

@@ -4,7 +4,7 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.spark.shared.ddl.KeyConstraint;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;

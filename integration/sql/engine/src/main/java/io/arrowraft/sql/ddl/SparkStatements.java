@@ -7,7 +7,7 @@ import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.spark.shared.ddl.IndexedTable;
 import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;

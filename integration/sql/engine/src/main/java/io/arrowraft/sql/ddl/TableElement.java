@@ -1,7 +1,7 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.metadata.DeclaredType;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.OnUpdate;

@@ -32,7 +32,7 @@ import static io.arrowraft.sql.dialect.Terms.isUntyped;
 import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
 import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;

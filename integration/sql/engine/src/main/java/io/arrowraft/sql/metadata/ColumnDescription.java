@@ -3,7 +3,7 @@ package io.arrowraft.sql.metadata;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.types.CatalystValues;
 import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;

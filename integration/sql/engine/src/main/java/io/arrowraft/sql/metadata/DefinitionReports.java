@@ -6,7 +6,7 @@ import io.arrowraft.spark.shared.ConnectorRules;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.QueryResult;

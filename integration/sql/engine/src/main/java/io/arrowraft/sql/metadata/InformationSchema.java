@@ -2,7 +2,7 @@ package io.arrowraft.sql.metadata;
 
 import static io.arrowraft.sql.metadata.ColumnDescription.CHARACTER_SET;
 
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.metadata.SystemRelation.Rows;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.table.TableName;

@@ -4,7 +4,7 @@ import static io.arrowraft.sql.metadata.SqlQuoting.identifier;
 import static io.arrowraft.sql.metadata.SqlQuoting.identifiers;
 
 import io.arrowraft.spark.options.TableProperty;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnProperties;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.plan;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.collation.CollationRule;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.limit.ExpressionLimits.Limited;

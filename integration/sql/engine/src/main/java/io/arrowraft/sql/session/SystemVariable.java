@@ -1,7 +1,7 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.config.Configuration;
-import io.arrowraft.sql.collation.MysqlCollations;
+import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import java.math.BigInteger;

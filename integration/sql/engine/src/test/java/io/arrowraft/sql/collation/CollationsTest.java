@@ -49,6 +49,10 @@ class CollationsTest {
             sql.rows(
                 "SELECT name FROM u WHERE name LIKE BINARY 'b%' AND name REGEXP '^B.B$' AND locate('O', name)"))
         .containsExactly("bob");
+    assertThat(
+            sql.rows(
+                "SELECT instr('héllo wörld', 'ö'), instr('wörld', 'o'), instr('WÖRLD', 'ö'), locate('L', '😀lal', 3), locate('', 'a', 2)"))
+        .containsExactly("8|0|2|4|2");
   }
 
   @Test

@@ -103,7 +103,7 @@ final class IngestionIT extends WriteFixture {
                   SqlError.CHECK_VIOLATED,
                   Mode.APPEND,
                   followedBy(rows(first, first + 50, WIDE), 500)))
-          .contains("refers to (id) = (50)");
+          .endsWith("(row 51)");
       fails(SqlError.DUPLICATE_KEY, Mode.APPEND, followedBy(rows(first, first + 50, WIDE), 1));
       assertThat(ingest(Mode.APPEND, rows(first, first + 50, WIDE))).isEqualTo(50);
     }
@@ -120,7 +120,7 @@ final class IngestionIT extends WriteFixture {
         "INSERT INTO p SELECT id FROM range(50)",
         "CREATE TABLE t (id INT, s LONGTEXT, FOREIGN KEY (id) REFERENCES p (id))");
     assertThat(fails(SqlError.NO_REFERENCED_ROW, Mode.APPEND, rows(0, 51, WIDE)))
-        .endsWith("(row 51)");
+        .contains("refers to (id) = (50)");
     assertRows("SELECT count(*) FROM t", "0");
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.dialect.runtime;
 
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.sql.error.SqlError;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
@@ -124,6 +125,34 @@ public final class MysqlStrings {
       return 0;
     }
     return sought.numBytes() == 0 ? (int) start : text.indexOf(sought, (int) start - 1) + 1;
+  }
+
+  /**
+   * Searches under a collation. As in MySQL, a match must have as many bytes as the sought text.
+   */
+  public static int locate(UTF8String sought, UTF8String text, long start, UTF8String collation) {
+    if (start < 1 || start > text.numChars() || sought.numBytes() == 0) {
+      return locate(sought, text, start);
+    }
+    String wanted = CollationCalls.fold(sought, collation).toString();
+    String folded = CollationCalls.fold(text, collation).toString();
+    int length = sought.numChars();
+    int[] offsets = new int[text.numChars() + 1];
+    for (int i = 1; i < offsets.length; i++) {
+      offsets[i] = offsets[i - 1] + UTF8String.numBytesForFirstByte(text.getByte(offsets[i - 1]));
+    }
+    // Folding keeps the number of code points.
+    int position = (int) start - 1;
+    int from = folded.offsetByCodePoints(0, position);
+    for (int at = folded.indexOf(wanted, from); at >= 0; at = folded.indexOf(wanted, at + 1)) {
+      position += folded.codePointCount(from, at);
+      from = at;
+      int end = position + length;
+      if (end < offsets.length && offsets[end] - offsets[position] == sought.numBytes()) {
+        return position + 1;
+      }
+    }
+    return 0;
   }
 
   public static int findInSet(UTF8String sought, UTF8String set) {

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.collation;
+package io.arrowraft.sql.collation.name;
 
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
@@ -104,7 +104,7 @@ public final class MysqlCollations {
         .map(column.metadata()::getString);
   }
 
-  /** Returns {@code text COLLATE name}. {@link CollationRule} removes the call. */
+  /** Returns {@code text COLLATE name}. {@code CollationRule} removes the call. */
   public static Expression collate(Expression text, String name) {
     Expression standard =
         new Literal(UTF8String.fromString(nameOf(named(name))), DataTypes.StringType);
