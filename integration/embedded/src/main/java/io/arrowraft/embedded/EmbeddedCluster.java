@@ -142,6 +142,13 @@ public final class EmbeddedCluster implements AutoCloseable {
     return total("arrowraft_store_awake_replicas");
   }
 
+  /** Returns the number of Raft entries that all stores have proposed for requests. */
+  public long raftProposals() {
+    return storeMeters.stream()
+        .mapToLong(meters -> (long) meters.get("arrowraft_store_proposals_total").counter().count())
+        .sum();
+  }
+
   /** Returns the number of running or waiting coprocessor plans on all stores. */
   public long openPlans() {
     return total("arrowraft_coprocessor_open_plans");

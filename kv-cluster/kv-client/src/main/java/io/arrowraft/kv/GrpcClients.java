@@ -56,7 +56,8 @@ public final class GrpcClients {
             GrpcTransportOptions.defaults()
                 .withSecurity(options.security())
                 .withAddressMapping(new AddressMapping(options.addressMapping())));
-    ThreadLoopFactory loops = new ThreadLoopFactory("arrowraft", faults);
+    ThreadLoopFactory loops =
+        new ThreadLoopFactory("arrowraft", faults, rpc.ioThreads().onlyThread());
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, meters);
     C client =

@@ -85,7 +85,7 @@ public class KvClient implements AutoCloseable {
       ClientOptions options,
       BiFunction<Transactions, Bytes, CommitFence> guards,
       Runnable afterClose) {
-    EventLoop loop = environment.loops().newLoop("client");
+    EventLoop loop = environment.loops().newIoLoop("client");
     this.options = options;
     this.pd =
         new RpcPdClient(PdClientConfig.defaults(options.pdAddresses()), rpc, environment, loop);

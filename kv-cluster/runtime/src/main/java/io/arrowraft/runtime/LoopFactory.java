@@ -9,6 +9,14 @@ public interface LoopFactory {
   EventLoop newLoop(String name);
 
   /**
+   * Creates an event loop that mostly receives and sends messages, and whose tasks never block. It
+   * may share the thread that performs the network I/O, which saves two hand-offs for each message.
+   */
+  default EventLoop newIoLoop(String name) {
+    return newLoop(name);
+  }
+
+  /**
    * Creates and starts a worker pool.
    *
    * @param threads maximum number of concurrently running tasks

@@ -30,6 +30,7 @@ final class RowChange {
 
   private final List<Diff> rows = new ArrayList<>();
   private final boolean hiddenRowId;
+  private final boolean hasParents;
 
   /**
    * The change of one row.
@@ -44,6 +45,7 @@ final class RowChange {
     this.hiddenRowId = view.hasHiddenRowId();
     this.schema = view.written();
     this.codec = codec;
+    this.hasParents = view.hasParents();
   }
 
   List<KeyChange> changes() {
@@ -112,20 +114,29 @@ final class RowChange {
         continue;
       }
       if (old != null) {
-        changes.add(removal(index, old));
+        changes.add(removal(index, old, isGuarded(index)));
       }
       if (added != null && index.state().adds()) {
         Kind kind = added.distinct() ? Kind.INSERT : Kind.PUT;
-        changes.add(new KeyChange(kind, bytes(added.key()), bytes(added.value())));
+        changes.add(
+            new KeyChange(kind, bytes(added.key()), bytes(added.value()), isGuarded(index)));
       }
     }
   }
 
-  private static KeyChange removal(IndexSchema index, IndexEntry old) {
+  /**
+   * Returns whether the lock on a row protects its entry in an index. The entries of a table with
+   * foreign keys need locks of their own, because {@link ChildActions} waits for them.
+   */
+  private boolean isGuarded(IndexSchema index) {
+    return !index.unique() && index.state().reads() && !hasParents;
+  }
+
+  private static KeyChange removal(IndexSchema index, IndexEntry old, boolean guarded) {
     boolean mayBelongToAnotherRow = old.distinct() && !index.state().reads();
     return mayBelongToAnotherRow
         ? new KeyChange(Kind.DELETE_SAME, bytes(old.key()), bytes(old.value()))
-        : new KeyChange(Kind.DELETE, bytes(old.key()), Bytes.EMPTY);
+        : new KeyChange(Kind.DELETE, bytes(old.key()), Bytes.EMPTY, guarded);
   }
 
   private IndexEntry entry(IndexSchema index, Bytes rowKey, Object[] values) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.arrowraft.proto.errorpb.Error;
+import io.arrowraft.proto.kvrpcpb.ScanRequest;
 import io.arrowraft.proto.tikvpb.BatchCommandsRequest;
 import io.arrowraft.proto.tikvpb.BatchCommandsResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
@@ -26,7 +27,7 @@ import java.util.Set;
 record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescriptor error) {
   /** Methods with large responses, which would delay later responses on the stream. */
   private static final Set<String> LARGE_RESPONSE_METHODS =
-      Set.of("KvScan", "RawScan", "RawBatchScan", "Coprocessor", "KvScanLock");
+      Set.of("RawScan", "RawBatchScan", "Coprocessor", "KvScanLock");
 
   /**
    * Range deletion methods, which are never batched: a store can deny them, and with stores of
@@ -34,11 +35,17 @@ record BatchKind(FieldDescriptor request, FieldDescriptor response, FieldDescrip
    */
   private static final Set<String> DESTRUCTIVE = Set.of("KvDeleteRange", "RawDeleteRange");
 
+  /** The row limit up to which a transactional scan is batched. */
+  private static final int SCAN_ROWS_MAX = 512;
+
   private static final Map<String, BatchKind> BY_METHOD = byMethod();
 
-  /** Returns the batch kind of a method, or empty if the method is never batched. */
-  static Optional<BatchKind> of(RpcMethod<?, ?> method) {
-    return method.service().equals(TikvGrpc.SERVICE_NAME)
+  /** Returns the batch kind of a request, or empty if it must not be batched. */
+  static Optional<BatchKind> of(RpcMethod<?, ?> method, Object request) {
+    boolean longScan =
+        request instanceof ScanRequest scan
+            && Integer.compareUnsigned(scan.getLimit(), SCAN_ROWS_MAX) > 0;
+    return !longScan && method.service().equals(TikvGrpc.SERVICE_NAME)
         ? Optional.ofNullable(BY_METHOD.get(method.name()))
         : Optional.empty();
   }

@@ -64,7 +64,7 @@ public final class BatchedRpcClient implements RpcClient {
   @Override
   public <Q, R> CompletableFuture<R> call(
       String address, RpcMethod<Q, R> method, Q request, Duration timeout) {
-    Optional<BatchKind> kind = BatchKind.of(method);
+    Optional<BatchKind> kind = BatchKind.of(method, request);
     if (kind.isEmpty()
         || !(request instanceof Message message)
         || message.getSerializedSize() > REQUEST_BYTES_MAX) {

@@ -20,6 +20,7 @@ import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcClient;
+import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -53,6 +54,7 @@ public final class RegionCalls {
   private final RegionCache cache;
   private final RegionRequestSender sender;
   private final SlowOperations slowLog;
+  private final Counter timestamps;
   private final AtomicInteger running = new AtomicInteger();
 
   /** Number of running operations whose deadline includes a lock timeout. */
@@ -73,6 +75,10 @@ public final class RegionCalls {
     this.retries = new Retries(environment, loop, options);
     this.slowLog =
         new SlowOperations(options.timeouts().slow(), environment.time(), environment.meters());
+    this.timestamps =
+        Counter.builder("arrowraft_client_timestamps_total")
+            .description("Number of timestamps that the client has requested")
+            .register(environment.meters());
     this.cache = new RegionCache(loop, pd, options.limits().regionsCachedMax());
     this.sender =
         new RegionRequestSender(
@@ -275,6 +281,7 @@ public final class RegionCalls {
 
   /** Returns a new timestamp that is greater than all timestamps allocated before the call. */
   public CompletableFuture<Long> timestamp(Backoff backoff) {
+    timestamps.increment();
     return placement.call(() -> placement.pd().timestamp().thenApply(Timestamp::value), backoff);
   }
 

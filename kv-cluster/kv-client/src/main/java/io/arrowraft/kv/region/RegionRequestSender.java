@@ -15,7 +15,9 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,6 +36,7 @@ final class RegionRequestSender {
   private final TimeSource time;
   private final MeterRegistry meters;
   private final StoreBreakers breakers;
+  private final Map<String, Counter> requests = new HashMap<>();
 
   RegionRequestSender(
       EventLoop loop,
@@ -134,6 +137,7 @@ final class RegionRequestSender {
     if (rejection.isPresent()) {
       return CompletableFuture.failedFuture(rejection.get());
     }
+    requests.computeIfAbsent(request.method().name(), this::requestCounter).increment();
     CompletableFuture<R> call = rpc.call(address, request.method(), message, timeout);
     CompletableFuture<R> response = Async.on(loop, call);
     boolean hadTime = timeout.compareTo(requestTimeout().dividedBy(2)) >= 0;
@@ -145,6 +149,13 @@ final class RegionRequestSender {
           breakers.ended(address, failure == null ? null : Async.cause(failure), hadTime);
         });
     return response;
+  }
+
+  private Counter requestCounter(String method) {
+    return Counter.builder("arrowraft_client_requests_total")
+        .description("Number of requests to stores, by method")
+        .tag("method", method)
+        .register(meters);
   }
 
   /** Returns the time of the client's monotonic clock. */

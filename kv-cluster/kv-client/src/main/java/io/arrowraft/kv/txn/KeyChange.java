@@ -7,8 +7,10 @@ import java.util.Objects;
  * A write to one key. See {@link WritableTransaction#write}.
  *
  * @param value the value to store, or the expected value for a conditional delete; otherwise empty
+ * @param guarded whether every writer of the key also writes another key, which this transaction
+ *     has locked. A pessimistic transaction then takes no lock for a put or a delete
  */
-public record KeyChange(Kind kind, Bytes key, Bytes value) {
+public record KeyChange(Kind kind, Bytes key, Bytes value, boolean guarded) {
   /** The type of a write. */
   public enum Kind {
     PUT,
@@ -31,5 +33,9 @@ public record KeyChange(Kind kind, Bytes key, Bytes value) {
 
   public KeyChange {
     Objects.requireNonNull(kind, "kind");
+  }
+
+  public KeyChange(Kind kind, Bytes key, Bytes value) {
+    this(kind, key, value, false);
   }
 }

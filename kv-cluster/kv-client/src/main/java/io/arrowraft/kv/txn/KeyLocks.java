@@ -35,9 +35,9 @@ import java.util.concurrent.CompletableFuture;
  * at one timestamp or none; keys that it skips are not counted as its keys. If it encounters a
  * newer version, it fetches a new timestamp and locks all its keys again.
  *
- * <p>A statement first tries the timestamp of the previous one, which saves a round trip to the
- * placement driver. It still reads the latest values, because the store rejects the request if a
- * key has a newer version.
+ * <p>A statement first tries the timestamp of the previous one, or else the start timestamp, which
+ * saves a round trip to the placement driver. It still reads the latest values, because the store
+ * rejects the request if a key has a newer version.
  *
  * <p>A key that is already held is never locked again. Relocking would hide that the lock was lost
  * in between and that another transaction may have changed the value read under it. Instead, a lost
@@ -53,7 +53,9 @@ final class KeyLocks {
   private final LockResolver resolver;
   private final TransactionAge age;
   private final long startTs;
-  private final TreeSet<Bytes> held = new TreeSet<>();
+
+  /** The for-update timestamp of each locked key. */
+  private final TreeMap<Bytes, Long> held = new TreeMap<>();
 
   private Bytes primary;
   private LockHeartbeat heartbeat;
@@ -92,6 +94,7 @@ final class KeyLocks {
     this.resolver = transactions.resolver();
     this.age = age;
     this.startTs = startTs;
+    this.reusableTs = startTs;
   }
 
   /** See {@link PessimisticTransaction#failLockWaits}. */
@@ -104,8 +107,8 @@ final class KeyLocks {
     return retainedBytes;
   }
 
-  /** Returns the locked keys, in order. */
-  SortedSet<Bytes> held() {
+  /** Returns the locked keys, in order, with their for-update timestamps. */
+  SortedMap<Bytes, Long> held() {
     return held;
   }
 
@@ -158,13 +161,13 @@ final class KeyLocks {
       return CompletableFuture.completedFuture(null);
     }
     released = true;
-    return release(new TreeSet<>(held), forUpdateTs);
+    return release(new TreeSet<>(held.keySet()), forUpdateTs);
   }
 
   /** See {@link PessimisticTransaction#unlock}. */
   CompletableFuture<Void> unlock(Collection<Bytes> keys) {
     SortedSet<Bytes> unlocked = new TreeSet<>(keys);
-    unlocked.removeIf(key -> key.equals(primary) || !held.remove(key));
+    unlocked.removeIf(key -> key.equals(primary) || held.remove(key) == null);
     // A delayed release must not remove the locks of a later statement.
     reusableTs = 0;
     return unlocked.isEmpty()
@@ -210,7 +213,7 @@ final class KeyLocks {
     private String conflict;
 
     Statement(SortedSet<Bytes> wanted, LockMode mode, LockWaiter waiter, Backoff backoff) {
-      wanted.forEach(key -> (held.contains(key) ? alreadyHeld : keys).add(key));
+      wanted.forEach(key -> (held.containsKey(key) ? alreadyHeld : keys).add(key));
       this.mode = mode;
       this.waiter = waiter;
       this.backoff = backoff;
@@ -286,7 +289,7 @@ final class KeyLocks {
       if (keys.isEmpty()) {
         return; // all were skipped
       }
-      held.addAll(keys);
+      keys.forEach(key -> held.put(key, readTs));
       reusableTs = readTs;
       long bytes = retainedBytes;
       for (Bytes key : keys) {

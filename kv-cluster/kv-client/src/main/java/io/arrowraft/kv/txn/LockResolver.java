@@ -13,6 +13,7 @@ import io.arrowraft.proto.kvrpcpb.CheckTxnStatusRequest;
 import io.arrowraft.proto.kvrpcpb.CheckTxnStatusResponse;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.Op;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.LruCache;
 import io.arrowraft.runtime.security.GrantAuthority;
 import io.arrowraft.runtime.security.GrantAuthority.LockStatus;
@@ -88,6 +89,25 @@ public final class LockResolver {
                 resolution.mustWait()
                     ? backoff.pause(BackoffKind.LOCK, resolution.alive())
                     : backoff.requireTimeLeft(BackoffKind.LOCK, describe(locks)));
+  }
+
+  /**
+   * Like {@link #clearForWrite}, but first rolls back the undecided owners of the locks that a
+   * store has reported with a TTL of 0. It does so for a key that a pessimistic transaction guards
+   * with a lock on another key. The owner needs that other key too, so waiting for it would
+   * deadlock.
+   */
+  CompletableFuture<Void> clearForPessimisticPrewrite(List<LockInfo> locks, Backoff backoff) {
+    return Async.forEach(
+            byOwner(locks),
+            owned -> {
+              LockInfo lock = owned.get(0);
+              return lock.getLockTtl() != 0 || ended.get(Primary.of(lock)) != null
+                  ? CompletableFuture.completedFuture(null)
+                  : statusAt(Timestamps.MAX, lock, 0, backoff)
+                      .thenAccept(status -> remember(lock, status));
+            })
+        .thenCompose(decided -> clearForWrite(locks, backoff));
   }
 
   /**
@@ -310,15 +330,15 @@ public final class LockResolver {
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
-    return currentStatus(lock, callerTs, backoff)
-        .thenApply(
-            status -> {
-              if (status instanceof TransactionStatus.Final outcome) {
-                ended.put(Primary.of(lock), outcome);
-                resolved.increment();
-              }
-              return status;
-            });
+    return currentStatus(lock, callerTs, backoff).thenApply(status -> remember(lock, status));
+  }
+
+  private TransactionStatus remember(LockInfo lock, TransactionStatus status) {
+    if (status instanceof TransactionStatus.Final outcome) {
+      ended.put(Primary.of(lock), outcome);
+      resolved.increment();
+    }
+    return status;
   }
 
   /**

@@ -53,6 +53,10 @@ public final class PessimisticTransaction implements WritableTransaction {
   private final CallOrder order = new CallOrder();
   private volatile boolean finished;
   private volatile boolean onePhase;
+  private volatile boolean selfContained;
+
+  /** Whether the transaction has read at a timestamp at which it holds no lock. */
+  private volatile boolean readLatest;
 
   /** Applies to writes, and to locking reads that have no timeout of their own. */
   private volatile LockWaitPolicy defaultWait = LockWaitPolicy.WAIT;
@@ -134,6 +138,7 @@ public final class PessimisticTransaction implements WritableTransaction {
 
   @Override
   public CompletableFuture<TransactionalReader> latest() {
+    readLatest = true;
     return afterWrites(transactions::timestamp)
         .thenApply(
             now -> new StatementReader(this, reads.at(transactions.resolver(), now.value()), now));
@@ -161,6 +166,14 @@ public final class PessimisticTransaction implements WritableTransaction {
   /** Tries one-phase commit even if the client's options do not enable it. */
   public void enableOnePhaseCommit() {
     onePhase = true;
+  }
+
+  /**
+   * Declares that the caller learns nothing from other transactions before it commits, except
+   * through this one. A one-phase commit then usually needs no new timestamp.
+   */
+  public void markAsSelfContained() {
+    selfContained = true;
   }
 
   /** Returns whether no write is in progress, which savepoints require. */
@@ -212,7 +225,7 @@ public final class PessimisticTransaction implements WritableTransaction {
 
   /** Returns whether this transaction has locked a key. No write may be in progress. */
   public boolean holds(Bytes key) {
-    return locks.held().contains(key);
+    return locks.held().containsKey(key);
   }
 
   /**
@@ -268,7 +281,11 @@ public final class PessimisticTransaction implements WritableTransaction {
           }
           (exists.isPresent() ? any : absent).add(key);
         }
-        case PUT, DELETE -> any.add(key);
+        case PUT, DELETE -> {
+          if (!change.guarded()) {
+            any.add(key);
+          }
+        }
         case UNCHANGED -> {}
         case INSERT_ONCE_DELETED, DELETE_SAME ->
             throw new IllegalArgumentException("Not valid in a pessimistic write: " + change);
@@ -418,8 +435,13 @@ public final class PessimisticTransaction implements WritableTransaction {
       // A read-only transaction with at most one locking statement needs no commit, because one
       // statement reads a consistent state. With several statements, only a real commit verifies
       // that the first statement's locks were still held when the last statement read.
-      return fences
-          .permit(locks.forUpdateTs())
+      // The statement may have locked at the start timestamp, which says nothing about when it ran.
+      CompletableFuture<Long> readBy =
+          selfContained || locks.statements() == 0
+              ? CompletableFuture.completedFuture(locks.forUpdateTs())
+              : transactions.calls().timestamp(backoff);
+      return readBy
+          .thenCompose(fences::permit)
           .thenCompose(permitted -> locks.releaseAll())
           .thenApply(none -> startTimestamp);
     }
@@ -431,7 +453,8 @@ public final class PessimisticTransaction implements WritableTransaction {
             mutations(),
             locks.primary(),
             locks.forUpdateTs(),
-            CommitOrder.AFTER_CALL,
+            locks.held(),
+            selfContained && !readLatest ? CommitOrder.AFTER_BEGIN : CommitOrder.AFTER_CALL,
             onePhase);
     return new TwoPhaseCommit(
             transactions.calls(),
@@ -447,12 +470,12 @@ public final class PessimisticTransaction implements WritableTransaction {
   }
 
   /**
-   * Returns a mutation for every locked key. Unmodified keys get a lock-only mutation, so that the
-   * commit releases them.
+   * Returns the writes, and a mutation for every other locked key. Unmodified keys get a lock-only
+   * mutation, so that the commit releases them.
    */
   private List<Mutation> mutations() {
     TreeMap<Bytes, Mutation> all = new TreeMap<>();
-    for (Bytes key : locks.held()) {
+    for (Bytes key : locks.held().keySet()) {
       all.put(key, new Mutation(Mutation.Kind.LOCK, key, Bytes.EMPTY));
     }
     buffer.mutations().forEach(mutation -> all.put(mutation.key(), mutation));

@@ -34,6 +34,10 @@ record PrewritePhase(
     CompletableFuture<RegionOutcome<List<KeyError>>> send(
         RegionBatch<Mutation> batch, Backoff backoff);
 
+    default boolean isPessimistic() {
+      return false;
+    }
+
     /** Called when a batch was not confirmed as fully locked. */
     default void onUnconfirmed(RegionBatch<Mutation> batch, Backoff attempts) {
       // Nothing to do by default: an unconfirmed prewrite matters only for one-phase and async
@@ -94,7 +98,11 @@ record PrewritePhase(
       }
       locks.add(error.getLocked());
     }
-    return resolver.clearForWrite(locks, backoff).thenCompose(cleared -> lock(batch, backoff));
+    CompletableFuture<Void> cleared =
+        requests.isPessimistic()
+            ? resolver.clearForPessimisticPrewrite(locks, backoff)
+            : resolver.clearForWrite(locks, backoff);
+    return cleared.thenCompose(done -> lock(batch, backoff));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.options.CommitModes;
 import io.arrowraft.client.options.LockTimes;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.kv.keyvalue.Wire;
 import io.arrowraft.kv.region.RegionBatch;
 import io.arrowraft.kv.region.RegionCalls;
@@ -171,7 +172,7 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
   private CompletableFuture<Long> newest(CommitModes modes, Backoff backoff) {
     boolean isYoung = age.elapsed().compareTo(modes.laterAtMost().dividedBy(2)) < 0;
     return writes.order() == CommitOrder.AFTER_BEGIN && isYoung
-        ? CompletableFuture.completedFuture(startTs)
+        ? CompletableFuture.completedFuture(Timestamps.max(startTs, writes.forUpdateTs()))
         : calls.timestamp(backoff);
   }
 
@@ -257,9 +258,7 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
                           .setMinCommitTs(startTs + 1)
                           .setForUpdateTs(writes.forUpdateTs());
                   if (writes.isPessimistic()) {
-                    wire.forEach(
-                        each ->
-                            request.addPessimisticActions(PessimisticAction.DO_PESSIMISTIC_CHECK));
+                    batch.items().forEach(each -> addLockCheck(request, each.key()));
                   }
                   if (early != null) {
                     early.addTo(request, batch.items());
@@ -270,11 +269,35 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
         .thenApply(outcome -> outcome.map(response -> errors(batch, response)));
   }
 
+  /**
+   * Tells the store which pessimistic lock the next key must have. The store accepts a lost lock if
+   * the key is unchanged. That does not suffice beside commit checks, whose locks also exclude the
+   * writers of other keys.
+   */
+  private void addLockCheck(PrewriteRequest.Builder request, Bytes key) {
+    Long lockedAt = writes.held().get(key);
+    if (lockedAt != null && !checks.isEmpty()) {
+      request
+          .addForUpdateTsConstraintsBuilder()
+          .setIndex(request.getPessimisticActionsCount())
+          .setExpectedForUpdateTs(lockedAt);
+    }
+    request.addPessimisticActions(
+        lockedAt == null
+            ? PessimisticAction.SKIP_PESSIMISTIC_CHECK
+            : PessimisticAction.DO_PESSIMISTIC_CHECK);
+  }
+
   private List<KeyError> errors(RegionBatch<Mutation> batch, PrewriteResponse response) {
     if (early != null && response.getErrorsCount() == 0) {
       early.onPrewritten(batch.items(), response);
     }
     return response.getErrorsList();
+  }
+
+  @Override
+  public boolean isPessimistic() {
+    return writes.isPessimistic();
   }
 
   @Override

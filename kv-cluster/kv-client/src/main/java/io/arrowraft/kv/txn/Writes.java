@@ -2,6 +2,7 @@ package io.arrowraft.kv.txn;
 
 import io.arrowraft.keys.Bytes;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The writes that a transaction commits.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param primary the key whose commit decides the outcome; a key that leaves a lock, if there is
  *     one
  * @param forUpdateTs the highest timestamp at which keys were pessimistically locked; 0 if none was
+ * @param held the for-update timestamp of each key that has a pessimistic lock
  * @param order which other commits this commit must follow
  * @param onePhase whether to try one-phase commit even if the client's options do not enable it
  */
@@ -18,6 +20,7 @@ record Writes(
     List<Mutation> mutations,
     Bytes primary,
     long forUpdateTs,
+    Map<Bytes, Long> held,
     CommitOrder order,
     boolean onePhase) {
   Writes {
@@ -28,7 +31,7 @@ record Writes(
   static Writes optimistic(long startTs, List<Mutation> mutations, CommitOrder order) {
     Bytes primary =
         mutations.stream().filter(Mutation::leavesLock).findFirst().orElse(mutations.get(0)).key();
-    return new Writes(startTs, mutations, primary, 0, order, false);
+    return new Writes(startTs, mutations, primary, 0, Map.of(), order, false);
   }
 
   boolean isPessimistic() {

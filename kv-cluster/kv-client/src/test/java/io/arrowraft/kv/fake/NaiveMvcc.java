@@ -34,6 +34,7 @@ import io.arrowraft.proto.kvrpcpb.PessimisticLockRequest;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockResponse;
 import io.arrowraft.proto.kvrpcpb.PessimisticRollbackRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
+import io.arrowraft.proto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import io.arrowraft.proto.kvrpcpb.PrewriteResponse;
 import io.arrowraft.proto.kvrpcpb.ResolveLockRequest;
 import io.arrowraft.proto.kvrpcpb.TxnHeartBeatRequest;
@@ -470,14 +471,18 @@ final class NaiveMvcc {
     if (cell.lock != null && cell.lock.info.getLockVersion() == startTs) {
       return Optional.empty();
     }
-    if (request.getPessimisticActionsCount() > 0) {
+    boolean pessimistic = request.getPessimisticActionsCount() > 0;
+    if (pessimistic
+        && request.getPessimisticActions(request.getMutationsList().indexOf(mutation))
+            == PessimisticAction.DO_PESSIMISTIC_CHECK) {
       return Optional.of(KeyError.newBuilder().setAbort("PessimisticLockNotFound").build());
     }
     if (cell.lock != null) {
       return Optional.of(KeyError.newBuilder().setLocked(cell.lock.info).build());
     }
     if (cell.rolledBack.contains(startTs)
-        || (!cell.versions.isEmpty() && cell.versions.lastKey() > startTs)) {
+        || (!cell.versions.isEmpty()
+            && cell.versions.lastKey() > (pessimistic ? request.getForUpdateTs() : startTs))) {
       return Optional.of(
           KeyError.newBuilder()
               .setConflict(WriteConflict.newBuilder().setStartTs(startTs).setKey(mutation.getKey()))

@@ -65,6 +65,10 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     this.ownsThreads = ownsThreads;
   }
 
+  public IoThreads ioThreads() {
+    return ioThreads;
+  }
+
   private static Optional<ClientTls> tls(GrpcTransportOptions options) {
     return options.security().hasTls()
         ? Optional.of(new ClientTls(options.security()))

@@ -15,6 +15,8 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -60,6 +62,11 @@ public final class IoThreads implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory(name, true), handlerFactory()),
         closeTimeout);
+  }
+
+  /** Returns the executor of the I/O thread, or empty if there are several threads. */
+  public Optional<ScheduledExecutorService> onlyThread() {
+    return threads.size() == 1 ? Optional.of(group.next()) : Optional.empty();
   }
 
   EventLoopGroup group() {

@@ -1,6 +1,5 @@
 package io.arrowraft.runtime.threads;
 
-import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;
@@ -14,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  * An event loop with a dedicated thread. Tasks are held in a lock-free queue, and timers in a heap
  * that only the loop thread accesses.
  */
-final class ThreadEventLoop implements EventLoop, Runnable {
+final class ThreadEventLoop implements StoppableLoop, Runnable {
   /** Maximum number of tasks run between timer checks. */
   private static final int TASKS_BEFORE_TIMERS = 64;
 
@@ -116,14 +115,14 @@ final class ThreadEventLoop implements EventLoop, Runnable {
     }
   }
 
-  /** Stops after the running task. */
-  void close() {
+  @Override
+  public void close() {
     closed = true;
     LockSupport.unpark(thread);
   }
 
-  /** Waits for the thread to terminate. Returns {@code false} on timeout. */
-  boolean awaitTermination(Duration timeout) throws InterruptedException {
+  @Override
+  public boolean awaitTermination(Duration timeout) throws InterruptedException {
     if (inLoop()) {
       return true;
     }

@@ -7,6 +7,8 @@ import io.arrowraft.runtime.WorkerPool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,9 +17,16 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadLoopFactory.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
+  /**
+   * With more cores than this, separate threads gain more by running in parallel than their
+   * hand-offs cost.
+   */
+  private static final int SHARING_CORES_MAX = 4;
+
   private final String prefix;
+  private final Optional<ScheduledExecutorService> ioThread;
   private final FaultHandler faults;
-  private final List<ThreadEventLoop> loops = new ArrayList<>();
+  private final List<StoppableLoop> loops = new ArrayList<>();
   private final List<ThreadWorkerPool> pools = new ArrayList<>();
 
   /**
@@ -27,6 +36,19 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
    * @param faults notified of every uncaught exception in a task
    */
   public ThreadLoopFactory(String prefix, FaultHandler faults) {
+    this(prefix, faults, Optional.empty());
+  }
+
+  /**
+   * Creates a factory whose {@linkplain #newIoLoop I/O loops} run on the given thread, if the
+   * machine has few cores.
+   *
+   * @param ioThread a single-threaded executor, which must outlive this factory
+   */
+  public ThreadLoopFactory(
+      String prefix, FaultHandler faults, Optional<ScheduledExecutorService> ioThread) {
+    this.ioThread =
+        ioThread.filter(any -> Runtime.getRuntime().availableProcessors() <= SHARING_CORES_MAX);
     this.prefix = prefix;
     this.faults = faults;
   }
@@ -40,6 +62,16 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
   }
 
   @Override
+  public synchronized EventLoop newIoLoop(String name) {
+    if (ioThread.isEmpty()) {
+      return newLoop(name);
+    }
+    SharedThreadLoop loop = new SharedThreadLoop(prefix + "-" + name, ioThread.get(), faults);
+    loops.add(loop);
+    return loop;
+  }
+
+  @Override
   public synchronized WorkerPool newPool(String name, int threads, int queueMax) {
     ThreadWorkerPool pool = new ThreadWorkerPool(prefix + "-" + name, threads, queueMax, faults);
     pools.add(pool);
@@ -49,10 +81,10 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
   /** Stops all loops and pools. Tasks that have not started are dropped. */
   @Override
   public synchronized void close() {
-    loops.forEach(ThreadEventLoop::close);
+    loops.forEach(StoppableLoop::close);
     pools.forEach(ThreadWorkerPool::close);
     try {
-      for (ThreadEventLoop loop : loops) {
+      for (StoppableLoop loop : loops) {
         if (!loop.awaitTermination(CLOSE_TIMEOUT)) {
           LOG.atWarn()
               .addKeyValue("loop", loop.name())

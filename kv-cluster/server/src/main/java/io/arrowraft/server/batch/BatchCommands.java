@@ -38,6 +38,9 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
 
   private static final int RESPONSES_PER_MESSAGE = 256;
 
+  /** A message ends with the response that reaches this size, so that clients can receive it. */
+  private static final int MESSAGE_BYTES = 1 << 20;
+
   private final BatchedMethods methods;
   private final RpcStream<BatchCommandsResponse> responses;
   private final RpcCall call;
@@ -288,8 +291,12 @@ final class BatchCommands implements RpcReceiver<BatchCommandsRequest> {
 
   private BatchCommandsResponse nextMessage() {
     BatchCommandsResponse.Builder message = BatchCommandsResponse.newBuilder();
-    while (!ready.isEmpty() && message.getRequestIdsCount() < RESPONSES_PER_MESSAGE) {
+    long bytes = 0;
+    while (!ready.isEmpty()
+        && message.getRequestIdsCount() < RESPONSES_PER_MESSAGE
+        && bytes < MESSAGE_BYTES) {
       ReadyResponse response = ready.poll();
+      bytes += response.response().getSerializedSize();
       message.addRequestIds(response.id()).addResponses(response.response());
       unflushed.add(response.call());
     }

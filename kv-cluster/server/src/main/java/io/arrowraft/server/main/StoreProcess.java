@@ -201,7 +201,8 @@ public final class StoreProcess implements AutoCloseable {
         transport(config).withIoThreads(settings.get(ThreadSettings.GRPC_THREADS));
     IoThreads ioThreads = opened.add(IoThreads.start(name, transport));
     client = opened.add(new GrpcRpcClient(ioThreads, transport));
-    ThreadLoopFactory loops = opened.add(new ThreadLoopFactory(name, faults));
+    ThreadLoopFactory loops =
+        opened.add(new ThreadLoopFactory(name, faults, ioThreads.onlyThread()));
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, telemetry.meters());
     opened.add(LockCompaction.start(data, config.disk().locks(), loops.newLoop("lock-compaction")));

@@ -120,10 +120,10 @@ public final class RegionMerges {
             Async.completing(
                 done,
                 () ->
-                    done.complete(
-                        peer.isServing() && peer.isLeader()
-                            ? begin(peer, wanted)
-                            : Optional.of("this store is not the region's leader"))));
+                    begin(peer, wanted)
+                        .whenComplete(
+                            (problem, failure) -> Async.complete(done, problem, failure))));
+
     return done;
   }
 
@@ -133,7 +133,14 @@ public final class RegionMerges {
    *
    * @return the reason for rejection, or empty if the merge has started
    */
-  public Optional<String> begin(Mergeable source, Region wanted) {
+  public CompletableFuture<Optional<String>> begin(Mergeable source, Region wanted) {
+    Optional<String> notLeader = Optional.of("this store is not the region's leader");
+    return source.isServing() && source.isLeader()
+        ? source.requests().handOver(() -> source.isLeader() ? prepare(source, wanted) : notLeader)
+        : CompletableFuture.completedFuture(notLeader);
+  }
+
+  private Optional<String> prepare(Mergeable source, Region wanted) {
     Region region = source.region();
     Optional<Region> target = localRegion(wanted);
     RaftStatus status = source.group().status();

@@ -105,7 +105,7 @@ final class DiskFaultLeaderEviction {
       return 0;
     }
     long minIndex = needsMoreOnDisk ? durableAt(status, peer.peerId()) + 1 : 0;
-    return TransferLeadership.begin(peer, other -> durableAt(status, other) >= minIndex);
+    return TransferLeadership.beginAtOnce(peer, other -> durableAt(status, other) >= minIndex);
   }
 
   private static long durableAt(RaftStatus status, long peer) {

@@ -24,6 +24,26 @@ final class TransferLeadership {
 
   /** Like {@link #begin(Replica)}, but considers only the peer ids that {@code wanted} accepts. */
   static long begin(Replica peer, LongPredicate wanted) {
+    long successor = successor(peer, wanted);
+    return successor != 0 && peer.requests().handOver(() -> start(peer, successor)).getNow(true)
+        ? successor
+        : 0;
+  }
+
+  /**
+   * Like {@link #begin(Replica, LongPredicate)}, but gives up the in-memory locks instead of
+   * writing them to a failing disk.
+   */
+  static long beginAtOnce(Replica peer, LongPredicate wanted) {
+    long successor = successor(peer, wanted);
+    return successor != 0 && start(peer, successor) ? successor : 0;
+  }
+
+  private static boolean start(Replica peer, long successor) {
+    return peer.group().transferLeader(successor) instanceof TransferResult.Started;
+  }
+
+  private static long successor(Replica peer, LongPredicate wanted) {
     if (!peer.isServing() || !peer.isLeader()) {
       return 0;
     }
@@ -41,9 +61,7 @@ final class TransferLeadership {
         match = other.match();
       }
     }
-    boolean started =
-        successor != 0 && peer.group().transferLeader(successor) instanceof TransferResult.Started;
-    return started ? successor : 0;
+    return successor;
   }
 
   /** Starts a leader transfer to a specific voter and returns whether it started. */

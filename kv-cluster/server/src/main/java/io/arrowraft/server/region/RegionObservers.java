@@ -1,7 +1,9 @@
 package io.arrowraft.server.region;
 
+import io.arrowraft.proto.metapb.Region;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -45,5 +47,13 @@ public final class RegionObservers {
     for (RegionObserver observer : observers) {
       observer.onEvents(events);
     }
+  }
+
+  /** See {@link RegionObserver#beforeHandover}. */
+  public CompletableFuture<Void> beforeHandover(Region region) {
+    return CompletableFuture.allOf(
+        observers.stream()
+            .map(observer -> observer.beforeHandover(region).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
   }
 }

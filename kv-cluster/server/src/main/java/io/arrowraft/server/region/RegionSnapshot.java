@@ -55,6 +55,11 @@ public record RegionSnapshot(
     return new RegionSnapshot(region, term, applied, data, load, safePoint, counted);
   }
 
+  /** Returns a copy that reads through another view of the same data. */
+  public RegionSnapshot withData(EngineSnapshot view) {
+    return new RegionSnapshot(region, term, applied, view, load, safePoint, responseMemory);
+  }
+
   /** Returns the region's applied index in this snapshot. The snapshot must be open. */
   public long appliedIndex() {
     return applied.getAsLong();

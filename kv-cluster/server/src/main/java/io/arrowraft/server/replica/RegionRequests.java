@@ -6,6 +6,7 @@ import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.CommittedEntry;
 import io.arrowraft.raft.ProposalResult;
 import io.arrowraft.raft.RaftGroup;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.InvalidCommandException;
@@ -24,12 +25,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles the reads and writes of one replica: admission, validation, proposals and deadlines.
  * Requests arrive from any thread; checks and proposals run on the region's event loop.
  */
 public final class RegionRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(RegionRequests.class);
   private static final byte[] NO_READ_DESCRIPTION = {};
 
   private final ReplicaHost<?> host;
@@ -178,6 +183,32 @@ public final class RegionRequests {
       result.completeExceptionally(passed);
       return false;
     }
+  }
+
+  /**
+   * Starts a leader transfer or a merge, once the state that only this leader has is replicated.
+   * Must be called on the region's event loop.
+   *
+   * @param handover runs on that loop; at once, if there is no such state
+   * @return its result; fails if the replica has stopped in the meantime
+   */
+  public <T> CompletableFuture<T> handOver(Supplier<T> handover) {
+    CompletableFuture<Void> replicated = host.observers().beforeHandover(peer.region());
+    if (replicated.isDone()) {
+      return CompletableFuture.completedFuture(handover.get());
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    replicated.whenComplete(
+        (done, failure) -> {
+          if (failure != null) {
+            LOG.atWarn()
+                .addKeyValue("region", regionId)
+                .addKeyValue("reason", Async.cause(failure).getMessage())
+                .log("Handing over a region without its in-memory locks");
+          }
+          execute(started -> started.complete(handover.get()), result);
+        });
+    return result;
   }
 
   /** A request step that may reject the request by throwing. */

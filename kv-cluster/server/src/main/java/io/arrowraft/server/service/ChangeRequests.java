@@ -126,6 +126,7 @@ final class ChangeRequests {
     return reads.read(
         region,
         call,
+        /* rows= */ Integer.MAX_VALUE,
         () -> ReplicaReads.describeSealed(keys, view),
         snapshot ->
             response(

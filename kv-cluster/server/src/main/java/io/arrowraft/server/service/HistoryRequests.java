@@ -18,6 +18,7 @@ import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.txn.LockInfos;
 import io.arrowraft.server.txn.MvccHistory;
+import io.arrowraft.server.txn.PessimisticLockTable;
 import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.storage.mvcc.CommittedWrite;
 import io.arrowraft.storage.mvcc.Lock;
@@ -32,10 +33,16 @@ final class HistoryRequests {
   private final RequestGate gate;
   private final RequestResponder responder;
   private final SnapshotReads reads;
+  private final PessimisticLockTable locks;
   private final TimeSource time;
 
   HistoryRequests(
-      RequestGate gate, RequestResponder responder, SnapshotReads reads, TimeSource time) {
+      RequestGate gate,
+      RequestResponder responder,
+      SnapshotReads reads,
+      PessimisticLockTable locks,
+      TimeSource time) {
+    this.locks = locks;
     this.gate = gate;
     this.responder = responder;
     this.reads = reads;
@@ -76,7 +83,8 @@ final class HistoryRequests {
               region,
               call,
               snapshot -> {
-                Optional<Bytes> key = MvccHistory.keyOf(snapshot, request.getStartTs(), cancelled);
+                Optional<Bytes> key =
+                    MvccHistory.keyOf(snapshot, locks, request.getStartTs(), cancelled);
                 MvccGetByStartTsResponse.Builder response = MvccGetByStartTsResponse.newBuilder();
                 key.ifPresent(found -> response.setKey(wrap(found)).setInfo(info(snapshot, found)));
                 return response.build();
@@ -85,7 +93,7 @@ final class HistoryRequests {
   }
 
   private MvccInfo info(RegionSnapshot snapshot, Bytes key) {
-    MvccHistory history = MvccHistory.of(snapshot, key, gate.responseBytesMax());
+    MvccHistory history = MvccHistory.of(snapshot, locks, key, gate.responseBytesMax());
     MvccInfo.Builder info = MvccInfo.newBuilder();
     if (history.lock() != null) {
       info.setLock(lock(history.lock()));

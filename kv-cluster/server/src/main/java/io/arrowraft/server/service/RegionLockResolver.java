@@ -14,7 +14,6 @@ import io.arrowraft.server.txn.InternalCall;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.server.txn.TxnCommands;
-import io.arrowraft.server.txn.TxnReads;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.txn.Command;
@@ -154,10 +153,9 @@ final class RegionLockResolver {
         .thenCompose(page -> resolvePage(region, action, page));
   }
 
-  private static ScanLocks.Page page(
-      RegionSnapshot snapshot, Set<Long> startTimestamps, KeyRange rest) {
+  private ScanLocks.Page page(RegionSnapshot snapshot, Set<Long> startTimestamps, KeyRange rest) {
     KeyRange range = RegionBounds.of(snapshot.region()).range().within(rest);
-    try (MvccReader reader = TxnReads.reader(snapshot)) {
+    try (MvccReader reader = commands.lockTable().reader(snapshot)) {
       return ScanLocks.of(startTimestamps, range, LOCKS_PER_PAGE).run(reader);
     }
   }

@@ -29,8 +29,10 @@ import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.slowlog.SlowLog;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.stream.TimestampResolver;
+import io.arrowraft.server.txn.LockHandover;
 import io.arrowraft.server.txn.MaxTsLimit;
 import io.arrowraft.server.txn.MemoryLocks;
+import io.arrowraft.server.txn.PessimisticLockTable;
 import io.arrowraft.server.txn.ScanBuffers;
 import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.server.txn.TimestampSync;
@@ -102,7 +104,7 @@ public final class StoreServices implements AutoCloseable {
     RegionStore regions = served.regions();
     this.memoryLocks = served.memoryLocks();
     TimeSource time = environment.time();
-    EventLoop schedulerLoop = environment.loops().newLoop("scheduler");
+    EventLoop schedulerLoop = environment.loops().newIoLoop("scheduler");
     WorkerPool readers =
         environment.loops().newPool("read", config.readThreads(), config.readQueueMax());
     SnapshotReads reads = new SnapshotReads(regions, readers, time);
@@ -127,8 +129,16 @@ public final class StoreServices implements AutoCloseable {
     LockQueues lockQueues =
         new LockQueues(
             schedulerLoop, time, deadlocks, config.lockWaits().waitersMax(), environment.meters());
+
+    PessimisticLockTable lockTable =
+        new PessimisticLockTable(config.lockWaits().inMemoryBytesMax(), time, environment.meters());
+    regions
+        .observers()
+        .register(new LockHandover(lockTable, regions, scheduler, schedulerLoop, time));
+    // After the handover, so that the waiters of a former leader do not find its locks.
     regions.observers().register(lockQueues);
-    this.commands = new TxnCommands(scheduler, memoryLocks, served.grants(), lockQueues::released);
+    this.commands =
+        new TxnCommands(scheduler, memoryLocks, lockTable, served.grants(), lockQueues::released);
     this.counters = new CoprocessorCounters(environment.meters());
     this.columnar = newColumnarTier(environment, served, config.columnar(), schedulerLoop);
     this.activity = StoreActivity.of(environment, regions, config.slowRequest());
@@ -146,7 +156,7 @@ public final class StoreServices implements AutoCloseable {
                 gate,
                 responder,
                 reads,
-                memoryLocks,
+                commands,
                 scanBuffers(config),
                 largeScans,
                 time,
@@ -160,7 +170,7 @@ public final class StoreServices implements AutoCloseable {
             new CoprocessorRequests(gate, responder, coprocessor),
             new RegionAdminRequests(gate, responder, regions, memoryLocks),
             new StoreRequests(regions, flow.slowness(), time),
-            new HistoryRequests(gate, responder, reads, time),
+            new HistoryRequests(gate, responder, reads, lockTable, time),
             new RangeRequests(
                 gate,
                 responder,

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.kvrpcpb.BatchGetRequest;
 import io.arrowraft.proto.kvrpcpb.BatchGetResponse;
 import io.arrowraft.proto.kvrpcpb.BufferBatchGetRequest;
@@ -26,11 +27,13 @@ import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.txn.LockInfos;
 import io.arrowraft.server.txn.MemoryLocks;
+import io.arrowraft.server.txn.PessimisticLockTable;
 import io.arrowraft.server.txn.ReadViews;
 import io.arrowraft.server.txn.ReplicaReads;
 import io.arrowraft.server.txn.ResponseTooLargeException;
 import io.arrowraft.server.txn.ScanBuffers;
 import io.arrowraft.server.txn.SnapshotReads;
+import io.arrowraft.server.txn.TxnCommands;
 import io.arrowraft.server.txn.TxnReads;
 import io.arrowraft.storage.mvcc.GetResult;
 import io.arrowraft.storage.mvcc.LockedKey;
@@ -54,6 +57,7 @@ final class TxnReadRequests {
   private final RequestResponder responder;
   private final SnapshotReads reads;
   private final MemoryLocks memoryLocks;
+  private final PessimisticLockTable lockTable;
   private final ScanBuffers buffers;
   private final LargeScans largeScans;
   private final TimeSource time;
@@ -63,7 +67,7 @@ final class TxnReadRequests {
       RequestGate gate,
       RequestResponder responder,
       SnapshotReads reads,
-      MemoryLocks memoryLocks,
+      TxnCommands commands,
       ScanBuffers buffers,
       LargeScans largeScans,
       TimeSource time,
@@ -71,7 +75,8 @@ final class TxnReadRequests {
     this.gate = gate;
     this.responder = responder;
     this.reads = reads;
-    this.memoryLocks = memoryLocks;
+    this.memoryLocks = commands.memoryLocks();
+    this.lockTable = commands.lockTable();
     this.buffers = buffers;
     this.largeScans = largeScans;
     this.time = time;
@@ -98,6 +103,7 @@ final class TxnReadRequests {
           return reads.read(
               region,
               call,
+              /* rows= */ 1,
               () -> ReplicaReads.describeKeys(List.of(key), view),
               snapshot -> response(TxnReads.get(snapshot, key, view), request.getNeedCommitTs()));
         });
@@ -148,6 +154,7 @@ final class TxnReadRequests {
           return reads.read(
               region,
               call,
+              keys.size(),
               () -> ReplicaReads.describeKeys(keys, view),
               snapshot -> {
                 TxnReads.Read<List<ScanEntry>> read =
@@ -219,6 +226,7 @@ final class TxnReadRequests {
               reads.read(
                   region,
                   call,
+                  scan.limit(),
                   () ->
                       ReplicaReads.describeRanges(
                           List.of(new KeyRange(scan.lower(), scan.upper())), view),
@@ -265,6 +273,8 @@ final class TxnReadRequests {
           if (blocking.isPresent()) {
             return CompletableFuture.completedFuture(form.keyError().apply(locked(blocking.get())));
           }
+          // Copy these first, because a lock leaves the table when it reaches the engine.
+          var unreplicated = lockTable.copy(Memcomparable.encode(new KeyRange(start, end)));
           return reads.read(
               region,
               call,
@@ -272,6 +282,7 @@ final class TxnReadRequests {
                   locks(
                       TxnReads.locks(
                           snapshot,
+                          unreplicated,
                           start,
                           end,
                           maxTs,

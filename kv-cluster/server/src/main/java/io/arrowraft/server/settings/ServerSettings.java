@@ -92,6 +92,12 @@ public final class ServerSettings {
           .description(
               "Maximum number of requests that can wait for locks on this store at the same time.");
 
+  public static final Setting<Long> IN_MEMORY_LOCKS =
+      Setting.size("pessimistic-txn.in-memory-instance-size-limit", "32MiB")
+          .range("0B", "1GiB")
+          .description(
+              "Memory for pessimistic locks that only the leader holds. Further locks are replicated through Raft, and with 0 all are.");
+
   public static final Setting<Duration> MAX_TS_DRIFT =
       Setting.duration("storage.max-ts.max-drift", "1m")
           .range("0s", "24h")

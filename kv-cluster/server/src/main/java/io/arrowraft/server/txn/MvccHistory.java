@@ -48,13 +48,14 @@ public record MvccHistory(Lock lock, List<CommittedWrite> writes, List<StoredVal
    *
    * @throws ResponseTooLargeException if its values and records exceed {@code bytesMax}
    */
-  public static MvccHistory of(RegionSnapshot snapshot, Bytes key, long bytesMax) {
+  public static MvccHistory of(
+      RegionSnapshot snapshot, PessimisticLockTable locks, Bytes key, long bytesMax) {
     byte[] encoded = Memcomparable.encode(key);
     RegionBounds.of(snapshot.region()).requireContains(encoded);
     long bytes = 0;
     List<CommittedWrite> writes = new ArrayList<>();
     List<StoredValue> values = new ArrayList<>();
-    try (MvccReader reader = TxnReads.reader(snapshot);
+    try (MvccReader reader = locks.reader(snapshot);
         EngineIterator stored =
             snapshot
                 .data()
@@ -94,9 +95,12 @@ public record MvccHistory(Lock lock, List<CommittedWrite> writes, List<StoredVal
    * @throws ReadCancelledException if the caller cancels the read
    */
   public static Optional<Bytes> keyOf(
-      RegionSnapshot snapshot, long startTs, BooleanSupplier cancelled) {
+      RegionSnapshot snapshot,
+      PessimisticLockTable locks,
+      long startTs,
+      BooleanSupplier cancelled) {
     KeyRange range = RegionBounds.of(snapshot.region()).range();
-    try (MvccReader reader = TxnReads.reader(snapshot)) {
+    try (MvccReader reader = locks.reader(snapshot)) {
       List<LockedKey> locked = reader.locks(range, 1, lock -> lock.startTs() == startTs);
       if (!locked.isEmpty()) {
         return Optional.of(locked.get(0).key());

@@ -6,6 +6,7 @@ import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RegionStore;
+import io.arrowraft.storage.engine.WouldBlockException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -63,9 +64,15 @@ final class PendingWrite<R> {
         latches.ticket(command.latchKeys(), command.sharesLatches(), () -> granted.accept(this));
   }
 
+  /** Evaluates the command, unless an earlier call has done so. */
   void evaluate(RegionStore regions, RegionSnapshot snapshot) {
+    if (outcome != null || evaluationFailure != null) {
+      return;
+    }
     try {
       outcome = command.evaluate(snapshot);
+    } catch (WouldBlockException retry) {
+      throw retry;
     } catch (RuntimeException failure) {
       evaluationFailure = regions.readFailure(request.regionId(), failure);
     } catch (StackOverflowError overflow) {
@@ -99,9 +106,9 @@ final class PendingWrite<R> {
    * Releases the command's resources other than latches, once its mutations are applied or have
    * definitely failed.
    */
-  void releaseResources() {
+  void releaseResources(boolean applied) {
     if (outcome != null) {
-      outcome.cleanup().run();
+      outcome.cleanup().run(applied);
     }
   }
 

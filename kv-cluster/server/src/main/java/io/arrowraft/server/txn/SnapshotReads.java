@@ -3,6 +3,7 @@ package io.arrowraft.server.txn;
 import com.google.protobuf.MessageLite;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.HoldingTask;
+import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcCall;
@@ -16,6 +17,7 @@ import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RequestTimes;
 import io.arrowraft.server.region.ResponseMemory;
+import io.arrowraft.storage.engine.WouldBlockException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,11 +25,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs reads on a worker against a region snapshot, and closes the snapshot afterwards.
- * Thread-safe.
+ * Runs reads against a region snapshot, and closes the snapshot afterwards. A short read of cached
+ * data runs on the calling thread, and any other on a worker. Thread-safe.
  */
 public final class SnapshotReads {
+  /** The number of rows up to which a read is first tried on the calling thread. */
+  private static final int INLINE_ROWS_MAX = 512;
+
   private final RegionStore regions;
+  private final InlineWork inline;
   private final WorkerPool workers;
   private final TimeSource time;
 
@@ -35,6 +41,7 @@ public final class SnapshotReads {
     this.regions = regions;
     this.workers = workers;
     this.time = time;
+    this.inline = new InlineWork(time);
   }
 
   /**
@@ -50,19 +57,35 @@ public final class SnapshotReads {
   }
 
   /**
-   * Runs a read that, if it is a replica read, is first checked by the leader.
+   * Runs a read of a limited number of rows. If it is a replica read, the leader checks it first.
    *
+   * @param rows the most rows that {@code work} returns. It may be abandoned and run a second time
    * @param readDescription encodes the leader check; called only for a replica read
    * @return the result; can also fail like {@link RegionStore#snapshot(RegionContext, byte[])}
    */
   public <R> CompletableFuture<R> read(
       RegionContext request,
       RpcCall call,
+      int rows,
       Supplier<byte[]> readDescription,
       Function<RegionSnapshot, R> work) {
-    return request.replicaRead()
-        ? read(regions.snapshot(request, readDescription.get()), request, call, work)
-        : read(request, call, work);
+    CompletableFuture<RegionSnapshot> opened =
+        (request.replicaRead()
+                ? regions.snapshot(request, readDescription.get())
+                : regions.snapshot(request))
+            .toCompletableFuture();
+    if (rows <= INLINE_ROWS_MAX
+        && request.priority() != Priority.LOW
+        && opened.isDone()
+        && !opened.isCompletedExceptionally()) {
+      RegionSnapshot snapshot = opened.join();
+      CompletableFuture<R> result = new CompletableFuture<>();
+      if (inline.run(snapshot, cached -> run(request, call, cached, work, result))) {
+        snapshot.close();
+        return result;
+      }
+    }
+    return read(opened, request, call, work);
   }
 
   private <R> CompletableFuture<R> read(
@@ -111,6 +134,8 @@ public final class SnapshotReads {
       if (response instanceof MessageLite message) {
         memory.atLeast(message.getSerializedSize());
       }
+    } catch (WouldBlockException retry) {
+      throw retry;
     } catch (RuntimeException failure) {
       result.completeExceptionally(regions.readFailure(request.regionId(), failure));
       return;

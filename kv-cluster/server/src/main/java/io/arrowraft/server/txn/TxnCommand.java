@@ -5,7 +5,7 @@ import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.server.region.QueryKind;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.storage.engine.ColumnFamily;
-import io.arrowraft.storage.engine.WriteBatch;
+import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.MvccKeys;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.txn.AcquirePessimisticLocks;
@@ -22,8 +22,10 @@ import io.arrowraft.storage.txn.Rollback;
 import io.arrowraft.storage.txn.TxnResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +33,7 @@ import java.util.function.Consumer;
  *
  * @param owner empty if the store does not enforce grants
  * @param memoryLocks records the timestamps at which the command reads, while its latches are held
+ * @param lockTable receives new pessimistic locks. Any other change of a lock replicates it
  * @param unlocked receives the keys that the command has unlocked
  */
 record TxnCommand<V>(
@@ -38,6 +41,7 @@ record TxnCommand<V>(
     Optional<LockOwner> owner,
     long byteSize,
     MemoryLocks memoryLocks,
+    PessimisticLockTable lockTable,
     Consumer<List<Bytes>> unlocked)
     implements WriteCommand<TxnResult<V>> {
   TxnCommand {
@@ -91,18 +95,40 @@ record TxnCommand<V>(
             snapshot.region().getId(),
             snapshot.term(),
             snapshot.region().getRegionEpoch().getVersion());
-    try (MvccReader reader = TxnReads.reader(snapshot)) {
+    try (MvccReader reader = lockTable.reader(snapshot)) {
       CommandOutcome<V> outcome =
           owner.isEmpty()
               ? command.evaluate(reader, held)
               : owner.get().evaluate(command, reader, held);
       memoryLocks.observeRead(outcome.observedTs());
-      WriteBatch batch = Modification.batchOf(outcome.modifications());
-      List<Bytes> gone = unlockedBy(outcome.modifications());
+      List<Modification> changes = outcome.modifications();
+      boolean inMemory = !reader.foundStoredLock();
+      if (inMemory
+          && command instanceof AcquirePessimisticLocks
+          && lockTable.add(snapshot.region().getId(), locksOf(changes))) {
+        return WriteOutcome.unchanged(outcome.result());
+      }
+      List<Bytes> replaced =
+          changes.stream()
+              .filter(this::replacesLockInMemory)
+              .map(change -> Bytes.wrap(change.key()))
+              .toList();
+      List<Modification> replicated =
+          inMemory && !replaced.isEmpty()
+              ? changes.stream()
+                  .filter(
+                      change ->
+                          !(change instanceof Modification.Delete && replacesLockInMemory(change)))
+                  .toList()
+              : changes;
+      List<Bytes> gone = unlockedBy(changes);
       return new WriteOutcome<>(
           outcome.result(),
-          batch.operations(),
-          () -> {
+          Modification.batchOf(replicated).operations(),
+          applied -> {
+            if (applied) {
+              replaced.forEach(lockTable::remove);
+            }
             held.release();
             unlocked.accept(gone);
           });
@@ -110,6 +136,19 @@ record TxnCommand<V>(
       held.release();
       throw failure;
     }
+  }
+
+  private boolean replacesLockInMemory(Modification change) {
+    return change.family() == ColumnFamily.LOCK && lockTable.contains(Bytes.wrap(change.key()));
+  }
+
+  /** Returns the locks that a lock request writes, which are its only changes. */
+  private static Map<Bytes, Lock> locksOf(List<Modification> changes) {
+    Map<Bytes, Lock> locks = new TreeMap<>();
+    for (Modification change : changes) {
+      locks.put(Bytes.wrap(change.key()), Lock.decode(((Modification.Put) change).value()));
+    }
+    return locks;
   }
 
   private static List<Bytes> unlockedBy(List<Modification> modifications) {

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 public record TxnCommands(
     WriteScheduler scheduler,
     MemoryLocks memoryLocks,
+    PessimisticLockTable lockTable,
     GrantGuard grants,
     Consumer<List<Bytes>> unlocked) {
   public TxnCommands {
@@ -35,6 +36,8 @@ public record TxnCommands(
         call,
         owner ->
             scheduler.submit(
-                request, new TxnCommand<>(command, owner, byteSize, memoryLocks, unlocked), call));
+                request,
+                new TxnCommand<>(command, owner, byteSize, memoryLocks, lockTable, unlocked),
+                call));
   }
 }

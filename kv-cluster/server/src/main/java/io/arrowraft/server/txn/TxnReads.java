@@ -10,6 +10,7 @@ import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.ResponseMemory;
 import io.arrowraft.storage.mvcc.GetResult;
 import io.arrowraft.storage.mvcc.KeyValueBatch;
+import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.mvcc.MvccScanner;
@@ -19,7 +20,9 @@ import io.arrowraft.storage.mvcc.ScanOptions;
 import io.arrowraft.storage.mvcc.ScanResult;
 import io.arrowraft.storage.mvcc.ScanStatistics;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -257,17 +260,24 @@ public final class TxnReads {
   /**
    * Returns the locks of transactions that started at or before {@code maxTs}, in key order.
    *
+   * @param unreplicated locks from the {@link PessimisticLockTable}
    * @throws ResponseTooLargeException as soon as their primary and secondary keys exceed {@code
    *     bytesMax}
    */
   public static List<LockedKey> locks(
-      RegionSnapshot snapshot, Bytes start, Bytes end, long maxTs, int limit, long bytesMax) {
+      RegionSnapshot snapshot,
+      NavigableMap<Bytes, Lock> unreplicated,
+      Bytes start,
+      Bytes end,
+      long maxTs,
+      int limit,
+      long bytesMax) {
     RegionBounds bounds = RegionBounds.of(snapshot.region());
     if (!start.isEmpty()) {
       bounds.requireContains(Memcomparable.encode(start));
     }
     KeyRange range = Memcomparable.encode(new KeyRange(start, end)).within(bounds.range());
-    try (MvccReader reader = reader(snapshot)) {
+    try (MvccReader reader = reader(snapshot, unreplicated)) {
       AtomicLong bytes = new AtomicLong();
       return reader.locks(
           range,
@@ -286,7 +296,12 @@ public final class TxnReads {
    * Returns a reader limited to the region's keys. The caller must close it before the snapshot.
    */
   public static MvccReader reader(RegionSnapshot snapshot) {
-    return new MvccReader(snapshot.data(), RegionBounds.of(snapshot.region()).range());
+    return reader(snapshot, Collections.emptyNavigableMap());
+  }
+
+  static MvccReader reader(RegionSnapshot snapshot, NavigableMap<Bytes, Lock> unreplicated) {
+    return new MvccReader(
+        snapshot.data(), RegionBounds.of(snapshot.region()).range(), unreplicated);
   }
 
   private static KeyRange range(RegionSnapshot snapshot, Scan scan) {

@@ -12,14 +12,20 @@ import java.util.Objects;
  * @param cleanup releases the command's resources other than latches, once the mutations are
  *     applied or have definitely failed
  */
-public record WriteOutcome<R>(R result, List<WriteBatch.Operation> mutations, Runnable cleanup) {
+public record WriteOutcome<R>(R result, List<WriteBatch.Operation> mutations, Cleanup cleanup) {
+  /** The last step of a command, which runs while it still holds its latches. */
+  @FunctionalInterface
+  public interface Cleanup {
+    void run(boolean applied);
+  }
+
   public WriteOutcome {
     mutations = List.copyOf(mutations);
-    Objects.requireNonNull(cleanup, "afterwards");
+    Objects.requireNonNull(cleanup, "cleanup");
   }
 
   public WriteOutcome(R result, List<WriteBatch.Operation> mutations) {
-    this(result, mutations, () -> {});
+    this(result, mutations, applied -> {});
   }
 
   /** Returns an outcome without mutations. */

@@ -37,13 +37,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Executes write commands. For each command it acquires the latches of its keys, takes a region
- * snapshot, evaluates the command on a worker, proposes the write in the snapshot's term and
- * returns the result. Commands that share a key run one at a time. A command holds its latches
- * until its write is applied or has definitely failed.
+ * snapshot, evaluates the command, proposes the write in the snapshot's term and returns the
+ * result. Commands that share a key run one at a time. A command holds its latches until its write
+ * is applied or has definitely failed.
  *
  * <p>Small commands for one region that hold their latches at the same time share a snapshot, a
  * worker task and a log entry. Their keys are disjoint, so none could observe another's writes.
- * Each is still evaluated separately.
+ * Each is still evaluated separately. They need a worker only if their data is not in memory.
  *
  * <p>{@link #submit} is thread-safe. The queues are confined to the event loop.
  */
@@ -70,6 +70,7 @@ public final class WriteScheduler {
   private final TimeSource time;
   private final SchedulerLimits limits;
   private final FlowController flow;
+  private final InlineWork inline;
   private final Latches latches = new Latches();
   private final Mailbox<PendingWrite<?>> inbox;
   private final AtomicLong pendingBytes = new AtomicLong();
@@ -81,7 +82,7 @@ public final class WriteScheduler {
    * Creates the scheduler.
    *
    * @param loop owns the latches; must not be shared with long-running tasks
-   * @param workers the pool on which commands are evaluated
+   * @param workers evaluates the commands that are large or read the disk
    */
   public WriteScheduler(
       RegionStore regions,
@@ -95,6 +96,7 @@ public final class WriteScheduler {
     this.workers = workers;
     this.time = time;
     this.limits = limits;
+    this.inline = new InlineWork(time);
     this.flow = new FlowController(limits.flow(), time, meters);
     this.inbox = new Mailbox<>(loop, limits.pendingCommandsMax(), BATCH_MAX, this::admit);
     this.rejected =
@@ -345,12 +347,21 @@ public final class WriteScheduler {
             (snapshot, failure) -> {
               if (failure != null) {
                 finishOnLoop(group.writes(), failure);
-              } else if (!group.needsWorker()) {
+              } else if (!group.needsWorker() || evaluatesInline(group, snapshot)) {
                 evaluate(group, snapshot);
               } else {
                 evaluateOnWorker(group, snapshot);
               }
             });
+  }
+
+  /** Evaluates small commands on the loop, as far as that needs no disk read. */
+  private boolean evaluatesInline(WriteGroup group, RegionSnapshot snapshot) {
+    return loop.inLoop()
+        && group.priority() != Priority.LOW
+        && group.writes().get(0).byteSize <= GROUPED_BYTES_MAX
+        && inline.run(
+            snapshot, cached -> group.writes().forEach(task -> task.evaluate(regions, cached)));
   }
 
   private void evaluateOnWorker(WriteGroup group, RegionSnapshot snapshot) {
@@ -408,7 +419,7 @@ public final class WriteScheduler {
    * @param failure the failure of their shared snapshot or proposal, or null
    */
   private void finishOnLoop(List<PendingWrite<?>> tasks, Throwable failure) {
-    tasks.forEach(PendingWrite::releaseResources);
+    tasks.forEach(task -> task.releaseResources(failure == null));
     loop.execute(() -> tasks.forEach(task -> finish(task, failure)));
   }
 

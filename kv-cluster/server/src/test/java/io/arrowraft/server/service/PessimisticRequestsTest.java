@@ -6,6 +6,8 @@ import static io.arrowraft.server.fakes.TikvFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.kvrpcpb.Assertion;
 import io.arrowraft.proto.kvrpcpb.BatchRollbackRequest;
 import io.arrowraft.proto.kvrpcpb.CommitRequest;
@@ -20,18 +22,28 @@ import io.arrowraft.proto.kvrpcpb.PessimisticLockResponse;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockWakeUpMode;
 import io.arrowraft.proto.kvrpcpb.PessimisticRollbackRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest.PessimisticAction;
+import io.arrowraft.proto.kvrpcpb.PrewriteResponse;
 import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
 import io.arrowraft.proto.kvrpcpb.WriteConflict;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.fakes.TikvFixture;
+import io.arrowraft.server.lockwait.LockWaitLimits;
 import io.arrowraft.server.region.RegionEvent;
+import io.arrowraft.storage.engine.ColumnFamily;
+import io.arrowraft.storage.engine.WriteBatch;
+import io.arrowraft.storage.mvcc.MvccKeys;
+import io.arrowraft.storage.mvcc.Write;
+import io.arrowraft.storage.mvcc.WriteType;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests pessimistic locks, lock waits and deadlock detection from the client's point of view. */
 class PessimisticRequestsTest {
@@ -53,6 +65,75 @@ class PessimisticRequestsTest {
     assertThat(locked.getNotFoundsList()).containsExactly(false);
     prewriteAndCommit("k", "new", 10, 11, 20);
     assertThat(store.get("k", 20).getValue()).isEqualTo(utf8("new"));
+  }
+
+  @Test
+  void lockAndReleaseWriteNothing() {
+    store.regions().holdWrites();
+    assertThat(lockNow(lock(10, 10, "k")).getErrorsList()).isEmpty();
+    assertThat(only(lockNow(lock(11, 11, "k").setWaitTimeout(-1))).hasLocked()).isTrue();
+    ScanLockRequest scan =
+        ScanLockRequest.newBuilder().setContext(context()).setMaxVersion(20).build();
+    assertThat(store.call(TikvGrpc.getKvScanLockMethod(), scan).getLocksCount()).isEqualTo(1);
+
+    store.call(
+        TikvGrpc.getKVPessimisticRollbackMethod(),
+        PessimisticRollbackRequest.newBuilder()
+            .setContext(context())
+            .setStartVersion(10)
+            .setForUpdateTs(10)
+            .addKeys(utf8("k"))
+            .build());
+
+    assertThat(lockNow(lock(11, 11, "k")).getErrorsList()).isEmpty();
+    assertThat(store.regions().heldWrites()).isZero();
+  }
+
+  @Test
+  void replicatesLocksBeyondTheMemoryLimit() {
+    ServiceConfig config = ServiceConfig.defaults();
+    try (TikvFixture small =
+        new TikvFixture(config.withLockWaits(new LockWaitLimits(Duration.ofSeconds(1), 10, 400)))) {
+      small.call(TikvGrpc.getKvPessimisticLockMethod(), lock(10, 10, "a").build());
+      small.call(TikvGrpc.getKvPessimisticLockMethod(), lock(10, 10, "b").build());
+
+      assertThat(
+              small
+                  .regions()
+                  .engine()
+                  .get(ColumnFamily.LOCK, Memcomparable.encode(Bytes.ofUtf8("a"))))
+          .isNull();
+      assertThat(
+              small
+                  .regions()
+                  .engine()
+                  .get(ColumnFamily.LOCK, Memcomparable.encode(Bytes.ofUtf8("b"))))
+          .isNotNull();
+    }
+  }
+
+  /** Correctness rule 45: another leader has written the record, and this store leads again. */
+  @ParameterizedTest
+  @CsvSource({"12, 15, DELETE, false", "10, 10, ROLLBACK, false", "12, 12, ROLLBACK, true"})
+  void lockInMemoryCountsOnlyWhileItCouldBeAcquiredAgain(
+      long startTs, long commitTs, WriteType type, boolean intact) {
+    lockNow(lock(10, 11, "k"));
+    Write record = new Write(type, startTs, null, false, OptionalLong.empty(), 0, Bytes.EMPTY);
+    byte[] version = MvccKeys.withTimestamp(Memcomparable.encode(Bytes.ofUtf8("k")), commitTs);
+    store
+        .regions()
+        .engine()
+        .write(new WriteBatch().put(ColumnFamily.WRITE, version, record.encode()), false);
+
+    PrewriteResponse response =
+        store.call(
+            TikvGrpc.getKvPrewriteMethod(),
+            TikvFixture.prewrite(10, "k", put("k", "new"))
+                .setForUpdateTs(11)
+                .addPessimisticActions(PessimisticAction.DO_PESSIMISTIC_CHECK)
+                .build());
+
+    assertThat(response.getErrorsList().isEmpty()).isEqualTo(intact);
   }
 
   @Test
@@ -207,8 +288,7 @@ class PessimisticRequestsTest {
         start(lock(10, 10, "k").setWaitTimeout(60_000));
     awaitWaiters(1);
     store.regions().observers().publish(new RegionEvent.LeaderLost(1, 1));
-    awaitWaiters(1); // the fixture is still the leader, so the request waits again
-    rollback(5, "k");
+    // The fixture is still the leader, so the retry finds that the lock in memory is gone.
     assertThat(waiting.orTimeout(20, TimeUnit.SECONDS).join().getErrorsList()).isEmpty();
   }
 

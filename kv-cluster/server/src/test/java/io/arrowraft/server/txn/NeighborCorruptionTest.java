@@ -8,6 +8,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.RegionEpoch;
+import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
@@ -20,6 +21,7 @@ import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.storage.txn.Done;
 import io.arrowraft.storage.txn.Rollback;
 import io.arrowraft.storage.txn.TxnResult;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,8 @@ class NeighborCorruptionTest {
 
   @Test
   void commandOnAbsentKeyStopsAtRegionBoundary() {
+    PessimisticLockTable locks =
+        new PessimisticLockTable(0, SystemTime.INSTANCE, new SimpleMeterRegistry());
     try (RegionSnapshot left = region("", "m")) {
       WriteOutcome<TxnResult<Done>> outcome =
           new TxnCommand<>(
@@ -60,11 +64,12 @@ class NeighborCorruptionTest {
                   Optional.empty(),
                   0,
                   new MemoryLocks(),
+                  locks,
                   keys -> {})
               .evaluate(left);
 
       assertThat(outcome.mutations()).isNotEmpty();
-      assertThat(MvccHistory.of(left, ABSENT, 1000).writes()).isEmpty();
+      assertThat(MvccHistory.of(left, locks, ABSENT, 1000).writes()).isEmpty();
     }
   }
 

@@ -11,7 +11,11 @@ import io.arrowraft.storage.engine.EngineReader;
 import io.arrowraft.storage.engine.IterateOptions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -29,7 +33,9 @@ public final class MvccReader implements AutoCloseable {
   private final IterateOptions bounds;
   private final ReadCounters counters = new ReadCounters();
   private final WriteView view = new WriteView();
+  private final NavigableMap<Bytes, Lock> unreplicated;
   private RecordCursor writes;
+  private boolean foundStoredLock;
 
   /** The key of the last seek, as long as the cursor has not moved since; null otherwise. */
   private byte[] sought;
@@ -43,6 +49,18 @@ public final class MvccReader implements AutoCloseable {
    * @param range contains all keys that will be read; reported as the location of any corruption
    */
   public MvccReader(EngineReader engine, KeyRange range) {
+    this(engine, range, Collections.emptyNavigableMap());
+  }
+
+  /**
+   * Creates a reader that also sees pessimistic locks which exist only in memory. Such a lock may
+   * be left from an earlier leader term, so it counts only if it could be acquired again now (rule
+   * 45).
+   *
+   * @param unreplicated the locks by encoded key
+   */
+  public MvccReader(EngineReader engine, KeyRange range, NavigableMap<Bytes, Lock> unreplicated) {
+    this.unreplicated = unreplicated;
     this.engine = Objects.requireNonNull(engine, "engine");
     this.bounds =
         IterateOptions.range(range.start().unsafeArray(), range.end().unsafeArray())
@@ -51,12 +69,37 @@ public final class MvccReader implements AutoCloseable {
 
   /** Returns the lock on a user key, or null. */
   public Lock lock(Bytes key) {
-    byte[] stored = engine.get(ColumnFamily.LOCK, Memcomparable.encode(key));
+    byte[] encoded = Memcomparable.encode(key);
+    byte[] stored = engine.get(ColumnFamily.LOCK, encoded);
     if (stored == null) {
-      return null;
+      Lock inMemory = unreplicated.isEmpty() ? null : unreplicated.get(Bytes.wrap(encoded));
+      return inMemory != null && isIntact(key, inMemory) ? inMemory : null;
     }
     counters.locksSeen++;
+    foundStoredLock = true;
     return Lock.decode(stored);
+  }
+
+  /** Returns whether {@link #lock} has returned a lock from the engine. */
+  public boolean foundStoredLock() {
+    return foundStoredLock;
+  }
+
+  /** Returns whether a key has no version after its lock, and no outcome of the lock's owner. */
+  private boolean isIntact(Bytes key, Lock lock) {
+    CommittedWrite found = newestWrite(key, Timestamps.MAX);
+    while (found != null
+        && found.write().type() == WriteType.ROLLBACK
+        && Timestamps.isAfter(found.commitTs(), lock.forUpdateTs())) {
+      found = newestWrite(key, found.commitTs() - 1);
+    }
+    if (found == null || Timestamps.isAfter(lock.startTs(), found.commitTs())) {
+      return true;
+    }
+    CommitRecord outcome = commitRecord(key, lock.startTs());
+    return !Timestamps.isAfter(found.commitTs(), lock.forUpdateTs())
+        && !(outcome instanceof CommitRecord.Found
+            || outcome instanceof CommitRecord.OverlappedRollback);
   }
 
   /** Reads a user key under the given view. */
@@ -219,6 +262,24 @@ public final class MvccReader implements AutoCloseable {
    * @param limit maximum number of locks; 0 for no limit
    */
   public List<LockedKey> locks(KeyRange range, int limit, Predicate<Lock> filter) {
+    List<LockedKey> found = storedLocks(range, limit, filter);
+    int stored = found.size();
+    for (Map.Entry<Bytes, Lock> entry : unreplicated.tailMap(range.start()).entrySet()) {
+      if (!range.contains(entry.getKey()) || (limit != 0 && found.size() - stored == limit)) {
+        break;
+      }
+      Bytes key = MvccKeys.decode(entry.getKey().unsafeArray());
+      if (engine.get(ColumnFamily.LOCK, entry.getKey().unsafeArray()) == null
+          && isIntact(key, entry.getValue())
+          && filter.test(entry.getValue())) {
+        found.add(new LockedKey(key, entry.getValue()));
+      }
+    }
+    found.sort(Comparator.comparing(LockedKey::key));
+    return limit != 0 && found.size() > limit ? found.subList(0, limit) : found;
+  }
+
+  private List<LockedKey> storedLocks(KeyRange range, int limit, Predicate<Lock> filter) {
     List<LockedKey> found = new ArrayList<>();
     IterateOptions options =
         IterateOptions.range(range.start().unsafeArray(), range.end().unsafeArray());

@@ -194,7 +194,7 @@ public final class RocksEngine implements Engine {
   public EngineIterator iterator(ColumnFamily family, IterateOptions options) {
     gate.enter();
     try {
-      return new RocksIteratorAdapter(this, family, null, options, gate);
+      return new RocksIteratorAdapter(this, family, null, options, gate, ReadBudget.UNLIMITED);
     } catch (RuntimeException e) {
       gate.leave();
       throw e;

@@ -2,6 +2,7 @@ package io.arrowraft.storage.rocks;
 
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.EngineException;
+import io.arrowraft.storage.engine.WouldBlockException;
 import java.io.IOException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -19,8 +20,11 @@ final class RocksErrors {
   }
 
   /** Translates the failure of a read, attributing any corruption to the given key range. */
-  static EngineException translate(
+  static RuntimeException translate(
       String action, CorruptDataException.CorruptRange read, RocksDBException cause) {
+    if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Incomplete) {
+      return new WouldBlockException();
+    }
     EngineException.Kind kind = kind(cause.getStatus());
     String message = "Error " + action + ": " + cause.getMessage();
     return kind == EngineException.Kind.CORRUPTION

@@ -22,6 +22,7 @@ final class RocksIteratorAdapter implements EngineIterator {
   private final ColumnFamily family;
   private final IterateOptions options;
   private final ReaderGate gate;
+  private final ReadBudget budget;
   private final RocksIterator nativeIterator;
   private final List<AbstractNativeReference> owned = new ArrayList<>(3);
   private final MovableBound.Pool bounds;
@@ -47,13 +48,15 @@ final class RocksIteratorAdapter implements EngineIterator {
       ColumnFamily family,
       Snapshot snapshot,
       IterateOptions options,
-      ReaderGate gate) {
+      ReaderGate gate,
+      ReadBudget budget) {
+    this.budget = budget;
     this.family = family;
     this.options = options;
     this.gate = gate;
     this.bounds = engine.bounds();
     ColumnFamilyHandle handle = engine.handle(family);
-    ReadOptions read = new ReadOptions().setFillCache(options.fillCache());
+    ReadOptions read = budget.restrict(new ReadOptions().setFillCache(options.fillCache()));
     owned.add(read);
     if (snapshot != null) {
       read.setSnapshot(snapshot);
@@ -193,6 +196,7 @@ final class RocksIteratorAdapter implements EngineIterator {
   }
 
   private boolean moved() {
+    budget.spend(0);
     valid = nativeIterator.isValid();
     if (!valid) {
       try {

@@ -5,6 +5,9 @@ import io.arrowraft.storage.engine.EngineIterator;
 import io.arrowraft.storage.engine.EngineSnapshot;
 import io.arrowraft.storage.engine.IterateOptions;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
@@ -17,6 +20,12 @@ final class RocksSnapshot implements EngineSnapshot {
   private final Snapshot snapshot;
   private final ReadOptions readOptions;
   private final ReaderGate gate;
+  private final ReadBudget budget;
+
+  /**
+   * A view closes its iterators, because a read can be abandoned while it is still opening them.
+   */
+  private final List<EngineIterator> ofView = new ArrayList<>();
 
   /**
    * Takes a snapshot. The caller must have entered the engine's {@code ReaderGate}; the snapshot
@@ -25,15 +34,39 @@ final class RocksSnapshot implements EngineSnapshot {
   RocksSnapshot(RocksEngine engine) {
     this.engine = engine;
     this.snapshot = engine.db().getSnapshot();
+    this.budget = ReadBudget.UNLIMITED;
     this.readOptions = new ReadOptions().setSnapshot(snapshot);
     this.gate = new ReaderGate("the snapshot", this::release);
+  }
+
+  /** Creates a non-blocking view. The caller must have entered the owner's gate. */
+  private RocksSnapshot(RocksSnapshot owner) {
+    this.engine = owner.engine;
+    this.snapshot = owner.snapshot;
+    this.budget = new ReadBudget();
+    this.readOptions = budget.restrict(new ReadOptions().setSnapshot(snapshot));
+    this.gate =
+        new ReaderGate(
+            "the snapshot",
+            () -> {
+              readOptions.close();
+              owner.gate.leave();
+            });
+  }
+
+  @Override
+  public Optional<EngineSnapshot> nonBlocking() {
+    gate.enter();
+    return Optional.of(new RocksSnapshot(this));
   }
 
   @Override
   public byte[] get(ColumnFamily family, byte[] key) {
     gate.enter();
     try {
-      return engine.read(family, readOptions, key);
+      byte[] value = engine.read(family, readOptions, key);
+      budget.spend(value == null ? 0 : value.length);
+      return value;
     } finally {
       gate.leave();
     }
@@ -43,6 +76,7 @@ final class RocksSnapshot implements EngineSnapshot {
   public int get(ColumnFamily family, ByteBuffer key, ByteBuffer value) {
     gate.enter();
     try {
+      budget.spend(0);
       return engine.read(family, readOptions, key, value);
     } finally {
       gate.leave();
@@ -53,7 +87,12 @@ final class RocksSnapshot implements EngineSnapshot {
   public EngineIterator iterator(ColumnFamily family, IterateOptions options) {
     gate.enter();
     try {
-      return new RocksIteratorAdapter(engine, family, snapshot, options, gate);
+      EngineIterator iterator =
+          new RocksIteratorAdapter(engine, family, snapshot, options, gate, budget);
+      if (budget != ReadBudget.UNLIMITED) {
+        ofView.add(iterator);
+      }
+      return iterator;
     } catch (RuntimeException e) {
       gate.leave();
       throw e;
@@ -62,6 +101,7 @@ final class RocksSnapshot implements EngineSnapshot {
 
   @Override
   public void close() {
+    ofView.forEach(EngineIterator::close);
     gate.close();
   }
 

@@ -15,6 +15,7 @@ import io.arrowraft.storage.engine.EngineException;
 import io.arrowraft.storage.engine.EngineIterator;
 import io.arrowraft.storage.engine.EngineSnapshot;
 import io.arrowraft.storage.engine.IterateOptions;
+import io.arrowraft.storage.engine.WouldBlockException;
 import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.memory.MemoryEngine;
 import io.arrowraft.storage.mvcc.MvccScanner;
@@ -36,6 +37,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -334,5 +336,45 @@ class RocksEngineTest extends EngineContract {
     byte[] content = Files.readAllBytes(log);
     content[content.length / 2] ^= 0x55;
     Files.write(log, content, StandardOpenOption.TRUNCATE_EXISTING);
+  }
+
+  @Test
+  void nonBlockingViewFailsInsteadOfReadingTheDisk() {
+    Path path = directory.resolve("cold");
+    try (RocksEngine written = open(path, RocksOptions.dataDefaults())) {
+      written.write(new WriteBatch().put(DEFAULT, bytes("a"), bytes("1")), true);
+    }
+    try (RocksEngine cold = open(path, RocksOptions.dataDefaults());
+        EngineSnapshot snapshot = cold.snapshot();
+        EngineSnapshot view = snapshot.nonBlocking().orElseThrow()) {
+      assertThatThrownBy(() -> view.get(DEFAULT, bytes("a")))
+          .isInstanceOf(WouldBlockException.class);
+      try (EngineIterator iterator = view.iterator(DEFAULT, IterateOptions.all())) {
+        assertThatThrownBy(iterator::seekToFirst).isInstanceOf(WouldBlockException.class);
+      }
+
+      assertThat(snapshot.get(DEFAULT, bytes("a"))).isEqualTo(bytes("1"));
+      assertThat(view.get(DEFAULT, bytes("a"))).isEqualTo(bytes("1"));
+    }
+  }
+
+  @Test
+  void nonBlockingViewLimitsItsStepsAndTheTombstonesThatItSkips() {
+    try (RocksEngine engine = open(directory.resolve("long"), RocksOptions.dataDefaults())) {
+      WriteBatch batch = new WriteBatch();
+      for (int i = 0; i < 5_000; i++) {
+        batch.delete(DEFAULT, bytes("a" + i)).put(DEFAULT, bytes("b" + i), bytes("1"));
+      }
+      engine.write(batch, false);
+      try (EngineSnapshot snapshot = engine.snapshot();
+          EngineSnapshot view = snapshot.nonBlocking().orElseThrow()) {
+        // Left open: the engine could not close unless the view closed it.
+        EngineIterator iterator = view.iterator(DEFAULT, IterateOptions.all());
+        assertThatThrownBy(iterator::seekToFirst).isInstanceOf(WouldBlockException.class);
+        assertThat(iterator.seek(bytes("b"))).isTrue();
+        assertThatThrownBy(() -> IntStream.range(0, 4_000).forEach(i -> iterator.next()))
+            .isInstanceOf(WouldBlockException.class);
+      }
+    }
   }
 }

@@ -142,6 +142,9 @@ public final class SessionTransaction {
   private PessimisticTransaction start(RunningStatement statement) {
     started = statement.await(client.transactions().beginPessimistic(caller));
     started.enableOnePhaseCommit();
+    if (!open && !statement.isStandalone()) {
+      started.markAsSelfContained();
+    }
     origin = savepoints.isEmpty() ? null : started.savepoint();
     return started;
   }

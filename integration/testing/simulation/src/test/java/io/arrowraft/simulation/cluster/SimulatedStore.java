@@ -22,6 +22,7 @@ import io.arrowraft.server.peer.StoreRegions;
 import io.arrowraft.server.peer.Supervision;
 import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.server.state.KeyRanges;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.status.OnlineConfig;
 import io.arrowraft.server.status.StoreStatusHttp;
@@ -198,6 +199,12 @@ final class SimulatedStore implements SimulatedMachine {
   }
 
   /** Returns the store id, or 0 if none has been assigned yet. */
+  /** Returns whether this store considers itself the leader for an encoded key. */
+  boolean leads(byte[] key) {
+    return store.regions().regions().stream()
+        .anyMatch(view -> view.isLeader() && KeyRanges.contains(view.region(), key));
+  }
+
   long storeId() {
     return RegionRecords.ident(data()).map(StoreIdent::getStoreId).orElse(0L);
   }
