@@ -16,7 +16,6 @@ import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.server.txn.TxnCommands;
-import io.arrowraft.server.txn.TxnReads;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccReader;
 import io.arrowraft.storage.txn.Command;
@@ -122,9 +121,9 @@ final class GcLockResolver {
                         }));
   }
 
-  private static ScanLocks.Page scan(RegionSnapshot snapshot, Run run, KeyRange rest) {
+  private ScanLocks.Page scan(RegionSnapshot snapshot, Run run, KeyRange rest) {
     KeyRange range = RegionBounds.of(snapshot.region()).range().within(rest);
-    try (MvccReader reader = TxnReads.reader(snapshot)) {
+    try (MvccReader reader = commands.lockTable().reader(snapshot)) {
       return ScanLocks.upTo(run.target(), range, LOCKS_PER_PAGE).run(reader);
     }
   }

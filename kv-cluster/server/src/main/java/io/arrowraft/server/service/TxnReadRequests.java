@@ -274,7 +274,7 @@ final class TxnReadRequests {
             return CompletableFuture.completedFuture(form.keyError().apply(locked(blocking.get())));
           }
           // Copy these first, because a lock leaves the table when it reaches the engine.
-          var unreplicated = lockTable.copy(Memcomparable.encode(new KeyRange(start, end)));
+          var unreplicated = lockTable.copyIfFew(Memcomparable.encode(new KeyRange(start, end)));
           return reads.read(
               region,
               call,

@@ -79,7 +79,7 @@ public final class LockHandover implements RegionObserver {
   public CompletionStage<Void> beforeHandover(Region region) {
     table.suspend(region.getId(), SUSPENSION);
     Iterator<Map.Entry<Bytes, Lock>> locks =
-        table.copy(RegionBounds.of(region).range()).entrySet().iterator();
+        table.within(RegionBounds.of(region).range()).entrySet().iterator();
     if (!locks.hasNext()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -27,6 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Its contents never affect safety: a lost lock is detected by the prewrite, and {@link MvccReader}
  * ignores an outdated one (correctness rule 45).
  *
+ * <p>A full table evicts nothing. Garbage collection resolves abandoned locks, as it does stored
+ * ones.
+ *
  * <p>Thread-safe. Keys are encoded. Only the holder of a key's latch may add its lock.
  */
 public final class PessimisticLockTable {
@@ -38,7 +41,7 @@ public final class PessimisticLockTable {
    */
   private static final int KEYS_PER_REQUEST_MAX = 128;
 
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+  private static final int COPIED_MAX = 1024;
 
   private final ConcurrentNavigableMap<Bytes, Lock> locks = new ConcurrentSkipListMap<>();
   private final AtomicLong bytes = new AtomicLong();
@@ -48,14 +51,11 @@ public final class PessimisticLockTable {
   /** The regions whose new locks must be replicated, and until when. Guarded by this. */
   private final Map<Long, Deadline> suspended = new HashMap<>();
 
-  /** Guarded by this. */
-  private Deadline nextSweep;
-
   /** Creates a table that may occupy {@code bytesMax} of the heap. With 0, it accepts no lock. */
   public PessimisticLockTable(long bytesMax, TimeSource time, MeterRegistry meters) {
     this.bytesMax = bytesMax;
     this.time = time;
-    this.nextSweep = Deadline.after(Duration.ZERO, time);
+
     Gauge.builder("arrowraft_server_in_memory_pessimistic_lock_bytes", bytes, AtomicLong::get)
         .description(
             "Estimated size of the pessimistic locks that exist only in this store's memory")
@@ -67,14 +67,22 @@ public final class PessimisticLockTable {
     return TxnReads.reader(snapshot, locks);
   }
 
-  /** Returns a copy of the locks in a range. */
-  public NavigableMap<Bytes, Lock> copy(KeyRange range) {
+  /**
+   * Returns a copy of the locks in a range, or a live view if there are too many to copy on an
+   * event loop. A reader of the view misses a lock that reaches the engine after its snapshot.
+   */
+  public NavigableMap<Bytes, Lock> copyIfFew(KeyRange range) {
     NavigableMap<Bytes, Lock> copy = new TreeMap<>();
-    within(range).forEach(copy::put);
+    for (Map.Entry<Bytes, Lock> each : within(range).entrySet()) {
+      if (copy.size() == COPIED_MAX) {
+        return within(range);
+      }
+      copy.put(each.getKey(), each.getValue());
+    }
     return copy;
   }
 
-  private NavigableMap<Bytes, Lock> within(KeyRange range) {
+  NavigableMap<Bytes, Lock> within(KeyRange range) {
     if (range.isEmpty()) {
       return Collections.emptyNavigableMap();
     }
@@ -93,34 +101,19 @@ public final class PessimisticLockTable {
       return false;
     }
     long size = 0;
-    long nowTs = 0;
+
     for (Map.Entry<Bytes, Lock> each : acquired.entrySet()) {
       size += sizeOf(each.getKey(), each.getValue());
-      nowTs = each.getValue().forUpdateTs();
     }
     synchronized (this) {
       Deadline until = suspended.get(regionId);
-      if ((until != null && !until.isExpired(time)) || !hasRoom(size, nowTs)) {
+      if ((until != null && !until.isExpired(time)) || bytes.get() + size > bytesMax) {
         return false;
       }
       bytes.addAndGet(size);
       acquired.forEach((key, lock) -> onRemoved(key, locks.put(key, lock)));
       return true;
     }
-  }
-
-  /** Makes room by removing expired locks, because nobody else may ever look at their keys. */
-  private boolean hasRoom(long size, long nowTs) {
-    if (bytes.get() + size > bytesMax && nextSweep.isExpired(time)) {
-      nextSweep = Deadline.after(SWEEP_INTERVAL, time);
-      locks.forEach(
-          (key, lock) -> {
-            if (lock.isExpiredAt(nowTs)) {
-              remove(key);
-            }
-          });
-    }
-    return bytes.get() + size <= bytesMax;
   }
 
   void remove(Bytes key) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.proto.kvrpcpb.Assertion;
 import io.arrowraft.proto.kvrpcpb.BatchRollbackRequest;
 import io.arrowraft.proto.kvrpcpb.CommitRequest;
@@ -95,7 +96,9 @@ class PessimisticRequestsTest {
     try (TikvFixture small =
         new TikvFixture(config.withLockWaits(new LockWaitLimits(Duration.ofSeconds(1), 10, 400)))) {
       small.call(TikvGrpc.getKvPessimisticLockMethod(), lock(10, 10, "a").build());
-      small.call(TikvGrpc.getKvPessimisticLockMethod(), lock(10, 10, "b").build());
+      // The first lock has expired by then, as the secondary locks of a long transaction have.
+      long later = Timestamp.of(60_000, 0).value();
+      small.call(TikvGrpc.getKvPessimisticLockMethod(), lock(later, later, "b").build());
 
       assertThat(
               small

@@ -76,8 +76,9 @@ final class RocksSnapshot implements EngineSnapshot {
   public int get(ColumnFamily family, ByteBuffer key, ByteBuffer value) {
     gate.enter();
     try {
-      budget.spend(0);
-      return engine.read(family, readOptions, key, value);
+      int size = engine.read(family, readOptions, key, value);
+      budget.spend(Math.max(0, size));
+      return size;
     } finally {
       gate.leave();
     }
