@@ -46,6 +46,11 @@ public final class ApplyPipeline implements SnapshotTransfers.Pipeline {
    */
   private CompletableFuture<MergeSource> catchingUp;
 
+  /**
+   * A source that has stopped for a merge that this replica was closed before applying; or null.
+   */
+  private MergeSource unusedSource;
+
   /** Applies the committed entries. Null while the replica has no data. */
   private RegionApplier applier;
 
@@ -187,6 +192,20 @@ public final class ApplyPipeline implements SnapshotTransfers.Pipeline {
   public void onTombstoneWritten() {
     destroyed = true;
     close();
+    releaseUnusedSource();
+  }
+
+  private void onSourceUnused(MergeSource source) {
+    unusedSource = source;
+    releaseUnusedSource();
+  }
+
+  /** The source has stopped for good, so it would otherwise block its range until a restart. */
+  private void releaseUnusedSource() {
+    if (unusedSource != null && isDestroyed()) {
+      store.sources().abandoned(unusedSource.state());
+      unusedSource = null;
+    }
   }
 
   /** Stops applying entries. Must be called on the apply loop. */
@@ -239,7 +258,7 @@ public final class ApplyPipeline implements SnapshotTransfers.Pipeline {
           .whenComplete(
               (ready, failure) -> {
                 if (failure == null && !host.corruptReplicas().contains(sourceId)) {
-                  queue.resume(() -> resumeMerge(ready, rest));
+                  queue.resume(() -> resumeMerge(ready, rest), () -> onSourceUnused(ready));
                 } else {
                   // Data from a corrupt source must not be merged into this region.
                   requestReplacement(

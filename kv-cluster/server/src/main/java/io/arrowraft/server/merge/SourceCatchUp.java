@@ -136,6 +136,26 @@ public final class SourceCatchUp {
   }
 
   /**
+   * Destroys a stopped source replica whose target replica a snapshot has replaced, unless a
+   * snapshot also replaces the source. May be called from any thread.
+   */
+  public void abandoned(RegionState source) {
+    host.directory()
+        .find(source.getRegion().getId())
+        .filter(peer -> peer.peerId() == source.getPeerId())
+        .ifPresent(
+            peer ->
+                peer.loop()
+                    .execute(
+                        () -> {
+                          if (!peer.lifecycle().isLeaving()) {
+                            peer.lifecycle().stopAsMerged();
+                            obsolete(source);
+                          }
+                        }));
+  }
+
+  /**
    * Destroys a source replica whose target replica has been removed from this store. The deletion
    * runs on the source's apply loop.
    */
