@@ -270,8 +270,8 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
   }
 
   /**
-   * Tells the store which pessimistic lock the next key must have. The store accepts a lost lock if
-   * the key is unchanged. That does not suffice beside commit checks, whose locks also exclude the
+   * Specifies the pessimistic lock that the next key must have. The store accepts a lost lock if
+   * the key is unchanged. That is not sufficient with commit checks, whose locks also exclude the
    * writers of other keys.
    */
   private void addLockCheck(PrewriteRequest.Builder request, Bytes key) {

@@ -31,7 +31,7 @@ final class TransferLeadership {
   }
 
   /**
-   * Like {@link #begin(Replica, LongPredicate)}, but gives up the in-memory locks instead of
+   * Like {@link #begin(Replica, LongPredicate)}, but discards the in-memory locks instead of
    * writing them to a failing disk.
    */
   static long beginAtOnce(Replica peer, LongPredicate wanted) {

@@ -87,12 +87,7 @@ public final class MvccReader implements AutoCloseable {
 
   /** Returns whether a key has no version after its lock, and no outcome of the lock's owner. */
   private boolean isIntact(Bytes key, Lock lock) {
-    CommittedWrite found = newestWrite(key, Timestamps.MAX);
-    while (found != null
-        && found.write().type() == WriteType.ROLLBACK
-        && Timestamps.isAfter(found.commitTs(), lock.forUpdateTs())) {
-      found = newestWrite(key, found.commitTs() - 1);
-    }
+    CommittedWrite found = newestChange(key, lock.forUpdateTs());
     if (found == null || Timestamps.isAfter(lock.startTs(), found.commitTs())) {
       return true;
     }
@@ -197,6 +192,20 @@ public final class MvccReader implements AutoCloseable {
       return null;
     }
     return new CommittedWrite(writes.timestamp(), writes.parse(view).toWrite());
+  }
+
+  /**
+   * Returns the key's newest write record, or null. Rollback records after {@code forUpdateTs} are
+   * skipped, because they changed no data.
+   */
+  public CommittedWrite newestChange(Bytes key, long forUpdateTs) {
+    CommittedWrite found = newestWrite(key, Timestamps.MAX);
+    while (found != null
+        && found.write().type() == WriteType.ROLLBACK
+        && Timestamps.isAfter(found.commitTs(), forUpdateTs)) {
+      found = newestWrite(key, found.commitTs() - 1);
+    }
+    return found;
   }
 
   /** Returns the value of a PUT, whether it is inline or in the DEFAULT column family. */

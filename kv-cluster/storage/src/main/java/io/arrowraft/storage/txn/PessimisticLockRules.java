@@ -40,7 +40,7 @@ final class PessimisticLockRules {
     if (held != null) {
       return lockAgain(key, held);
     }
-    CommittedWrite newest = newestChange(key.key());
+    CommittedWrite newest = reader.newestChange(key.key(), request.forUpdateTs());
     checkRolledBack(key.key(), newest);
     long conflictTs = conflictTs(key.key(), newest);
     Optional<CommittedWrite> own =
@@ -63,20 +63,6 @@ final class PessimisticLockRules {
       throw conflict(key.key(), newest);
     }
     return acquired(key.key(), existing, conflictTs);
-  }
-
-  /**
-   * Returns the key's newest write record. Rollback records after {@code for_update_ts} are
-   * skipped, because they changed no data.
-   */
-  private CommittedWrite newestChange(Bytes key) {
-    CommittedWrite found = reader.newestWrite(key, Timestamps.MAX);
-    while (found != null
-        && found.write().type() == WriteType.ROLLBACK
-        && Timestamps.isAfter(found.commitTs(), request.forUpdateTs())) {
-      found = reader.newestWrite(key, found.commitTs() - 1);
-    }
-    return found;
   }
 
   /**
