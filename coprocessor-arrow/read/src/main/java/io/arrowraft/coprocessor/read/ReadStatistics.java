@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param retries number of retries, caused by moved regions, locks or unreachable stores
  * @param waited time that {@link TableReader#next()} spent waiting for stores
  * @param rowsFromChunks number of scanned rows that were read from column chunks
- * @param lacksChunks whether a region that is large enough for column chunks was missing any
+ * @param lacksChunks whether any rows were read from row storage for lack of column chunks
  * @param replicaRegions number of regions that were served by a learner or follower
  * @param freshness the longest time that a replica needed, after a request arrived, to catch up
  *     with all earlier commits

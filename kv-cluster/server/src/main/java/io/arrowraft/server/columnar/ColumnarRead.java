@@ -1,5 +1,6 @@
 package io.arrowraft.server.columnar;
 
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
 import io.arrowraft.coprocessor.columnar.chunk.PackedKeys;
 import io.arrowraft.coprocessor.columnar.delta.OverlayScan;
@@ -50,6 +51,7 @@ public final class ColumnarRead {
 
   private final ColumnarTier tier;
   private final Plan plan;
+private final boolean buildsChunks;
   private final RegionSnapshot snapshot;
   private final ReadView view;
   private final MemoryAccount memory;
@@ -74,9 +76,9 @@ public final class ColumnarRead {
   private long bytes;
 
   ColumnarRead(
-      ColumnarTier tier, Plan plan, RegionSnapshot snapshot, ReadView view, MemoryAccount memory) {
+      ColumnarTier tier, PlanRequest request, RegionSnapshot snapshot, ReadView view, MemoryAccount memory) {
     this.tier = tier;
-    this.plan = plan;
+    this.plan = request.plan(); this.buildsChunks = request.buildsChunks();
     this.snapshot = snapshot;
     this.view = view;
     this.memory = memory;
@@ -108,10 +110,7 @@ public final class ColumnarRead {
       }
       open(chunk, keys.get(), paged || !ColumnarPlans.acceptsAnyOrder(plan));
     }
-    if (scan.isEmpty()) {
-      return withoutChunk(part);
-    }
-    return locksEncountered > LOCKS_PER_CHUNK_MAX ? Subrange.ofRows(part) : upToLock(part);
+    return scan.isEmpty() || locksEncountered > LOCKS_PER_CHUNK_MAX ? withoutChunk(part) : upToLock(part);
   }
 
   private Subrange withoutChunk(KeyRange range) {
@@ -119,9 +118,9 @@ public final class ColumnarRead {
     return Subrange.ofRows(range);
   }
 
-  /** Returns whether a read of this many rows is large enough for chunks, and has missed any. */
+  /** Returns whether a read of this many rows took any from row storage for lack of a usable chunk. */
   public boolean lacksChunks(long allRows) {
-    return missedChunk && allRows > rowsRead() && allRows >= tier.config().scanRowsMin();
+    return missedChunk && allRows > rowsRead() ;
   }
 
   static boolean isPoint(KeyRange range) {
@@ -137,7 +136,7 @@ public final class ColumnarRead {
   }
 
   private boolean isWorthOpening(PackedKeys keys, KeyRange part) {
-    return OverlayScan.rowsIn(keys, part) >= Math.min(keys.rows(), tier.config().rangeRowsMin());
+    return buildsChunks || OverlayScan.rowsIn(keys, part) >= Math.min(keys.rows(), tier.config().rangeRowsMin());
   }
 
   private void open(Chunk chunk, PackedKeys keys, boolean keyOrder) {
@@ -248,8 +247,7 @@ public final class ColumnarRead {
   public boolean justifiesChunks(long allRows, int ranges) {
     ColumnarConfig config = tier.config();
     return config.diskBytesMax() > 0
-        && allRows >= config.scanRowsMin()
-        && allRows / ranges >= config.rangeRowsMin();
+        && (buildsChunks || (allRows >= config.scanRowsMin() && allRows / ranges >= config.rangeRowsMin()));
   }
 
   /**

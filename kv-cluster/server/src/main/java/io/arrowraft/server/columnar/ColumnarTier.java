@@ -152,7 +152,7 @@ public final class ColumnarTier {
   public Optional<ColumnarRead> read(
       PlanRequest request, RegionSnapshot snapshot, ReadView view, MemoryAccount memory) {
     return ColumnarPlans.mayUseChunks(request, view)
-        ? Optional.of(new ColumnarRead(this, request.plan(), snapshot, view, memory))
+        ? Optional.of(new ColumnarRead(this, request, snapshot, view, memory))
         : Optional.empty();
   }
 

@@ -297,7 +297,7 @@ class AlterTableIT {
 
     assertThat(sql.rows("SHOW TBLPROPERTIES w")).contains("columnar|eager(n)");
     assertThat(sql.rows("CALL system.warm('w', 'n', timeout_seconds => 60)").get(0))
-        .matches("[0-9]+[|]1[|][01]");
+        .matches("[0-9]+[|]1[|]1");
     sql.fails(SqlError.INVALID_ARGUMENT, "CALL system.warm('w', 'n', 'soon')");
     sql.fails(SqlError.INVALID_ARGUMENT, "ALTER TABLE w SET TBLPROPERTIES ('COLUMNAR' = 'off')");
     sql.fails(
