@@ -29,6 +29,7 @@ import io.arrowraft.server.main.StoreProcess;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.server.settings.ThreadSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -190,7 +191,10 @@ public final class EmbeddedCluster implements AutoCloseable {
                     ClusterSettings.MAX_REPLICAS.key(),
                     Integer.toString(options.replicas()),
                     StorageSettings.RESERVE_SPACE.key(),
-                    "0B"))
+                    "0B",
+                    // The stores share their process with an application that waits for them.
+                    ThreadSettings.BACKGROUND_NICE.key(),
+                    "0"))
             .with(SettingSource.FILE, options.fileSettings())
             .with(SettingSource.COMMAND_LINE, options.settings());
     // The stores divide the heap and the direct memory of this JVM.

@@ -1,12 +1,16 @@
 package io.arrowraft.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.Table;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.keyvalue.ChangeRange;
+import io.arrowraft.kv.txn.KeyChange;
+import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.proto.kvrpcpb.Mutation;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
@@ -15,6 +19,9 @@ import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.table.row.TableKeys;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a user cannot backdate, divide or impersonate a transaction. */
@@ -156,6 +163,39 @@ abstract class ForgedTransactionCases extends GrantCases {
     assertThat(admin.await(reader.get(keyIn(own, 6)))).isPresent();
     assertThat(admin.await(reader.get(running.primary()))).isEmpty();
     running.rollBack(running.primary());
+  }
+
+  @Test
+  void writerRollsBackTheHolderOfAGuardedKeyOnlyIfOneUserWroteBothLocks() {
+    Table<Row> own = create(adminDatabase, "guarded.own");
+    Table<Row> other = create(adminDatabase, "guarded.other");
+    grant("guarded", "own", ALL);
+    RawTransaction holder = begin(client, keyIn(own, 3));
+    holder.prewrite(holder.primary(), request -> request);
+    holder.prewrite(keyIn(own, 4), request -> request);
+    admin.await(commitGuarded(keyIn(own, 5), keyIn(own, 4)));
+    assertThat(holder.commit(holder.primary(), now().value())).isNotEqualTo(NO_ERROR);
+
+    RawTransaction victim = begin(admin, keyIn(other, 3));
+    victim.prewrite(victim.primary(), request -> request);
+    new RawTransaction(client, victim.startTs(), victim.primary())
+        .prewrite(keyIn(own, 6), request -> request);
+    CompletableFuture<Timestamp> writer = commitGuarded(keyIn(own, 7), keyIn(own, 6));
+    assertThatThrownBy(() -> writer.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+
+    assertThat(victim.status().getLockTtl()).as("the victim is alive").isPositive();
+    assertThat(victim.rollBack(victim.primary())).isEqualTo(NO_ERROR);
+    admin.await(writer);
+  }
+
+  private CompletableFuture<Timestamp> commitGuarded(Bytes locked, Bytes guarded) {
+    PessimisticTransaction writer = admin.await(admin.beginPessimistic());
+    admin.await(
+        writer.write(
+            List.of(
+                new KeyChange(KeyChange.Kind.DELETE, locked, Bytes.EMPTY),
+                new KeyChange(KeyChange.Kind.DELETE, guarded, Bytes.EMPTY, true))));
+    return writer.commit();
   }
 
   private void resolve(AsyncClient caller, long start, long commit) {

@@ -11,6 +11,7 @@ import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.runtime.threads.BackgroundThreads;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
@@ -57,7 +58,8 @@ public final class GrpcClients {
                 .withSecurity(options.security())
                 .withAddressMapping(new AddressMapping(options.addressMapping())));
     ThreadLoopFactory loops =
-        new ThreadLoopFactory("arrowraft", faults, rpc.ioThreads().onlyThread());
+        new ThreadLoopFactory(
+            "arrowraft", faults, rpc.ioThreads().onlyThread(), BackgroundThreads.unrestricted());
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, meters);
     C client =

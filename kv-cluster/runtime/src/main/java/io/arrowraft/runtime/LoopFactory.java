@@ -23,4 +23,9 @@ public interface LoopFactory {
    * @param queueMax maximum number of queued tasks
    */
   WorkerPool newPool(String name, int threads, int queueMax);
+
+  /** Same as {@link #newPool}, for tasks that get CPU time only after the node's other work. */
+  default WorkerPool newBackgroundPool(String name, int threads, int queueMax) {
+    return newPool(name, threads, queueMax);
+  }
 }

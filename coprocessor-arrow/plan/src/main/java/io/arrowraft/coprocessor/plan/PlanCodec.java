@@ -48,7 +48,8 @@ public final class PlanCodec {
             .setFloatingSumAllowed(request.floatingSumAllowed())
             .setAcceptsDictionaries(request.acceptsDictionaries())
             .setRowsOnly(request.rowsOnly())
-            .setBuildsChunks(request.buildsChunks()).setOnlyIfCheap(request.onlyIfCheap());
+            .setBuildsChunks(request.buildsChunks())
+            .setOnlyIfCheap(request.onlyIfCheap());
     plan.addNodes(encodeScan(request.plan().scan()));
     request.plan().steps().forEach(step -> plan.addNodes(encodeStep(step)));
     byte[] bytes = plan.build().toByteArray();
@@ -212,7 +213,8 @@ public final class PlanCodec {
             plan.getFloatingSumAllowed(),
             plan.getAcceptsDictionaries(),
             plan.getRowsOnly(),
-            plan.getBuildsChunks(), plan.getOnlyIfCheap()));
+            plan.getBuildsChunks(),
+            plan.getOnlyIfCheap()));
   }
 
   private static Plan decodeSteps(List<Node> nodes) {

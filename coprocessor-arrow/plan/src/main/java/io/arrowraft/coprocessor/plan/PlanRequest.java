@@ -16,7 +16,7 @@ import java.util.Objects;
  *     on the row order
  * @param acceptsDictionaries whether result batches may encode strings as Arrow dictionaries
  * @param rowsOnly whether to neither read nor build column chunks for this request
-  * @param buildsChunks whether to build missing column chunks however few rows the plan reads
+ * @param buildsChunks whether to build missing column chunks however few rows the plan reads
  * @param onlyIfCheap whether to reject the request once a region has read more than {@link
  *     #CHEAP_ROWS_MAX} rows that are not covered by column chunks
  */
@@ -29,7 +29,8 @@ public record PlanRequest(
     boolean ansi,
     boolean floatingSumAllowed,
     boolean acceptsDictionaries,
-    boolean rowsOnly, boolean buildsChunks,
+    boolean rowsOnly,
+    boolean buildsChunks,
     boolean onlyIfCheap)
     implements PlanRequestBuilder.With {
 
@@ -76,7 +77,9 @@ public record PlanRequest(
         BATCH_ROWS_DEFAULT,
         MEMORY_LIMIT_BYTES_DEFAULT,
         "UTC",
-        true, false, false,
+        true,
+        false,
+        false,
         false,
         false,
         false);

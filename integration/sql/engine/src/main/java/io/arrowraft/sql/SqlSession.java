@@ -83,6 +83,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private StatementResult runPlanned(SqlText text, List<SqlValue> arguments) {
+
     return start(
             text::source,
             text.needsTransaction(),
@@ -96,6 +97,7 @@ public final class SqlSession implements AutoCloseable {
               if (writeRejection != null && text.isWrite()) {
                 throw SqlError.UNSUPPORTED.exception("%s", writeRejection);
               }
+
               return engine.planned().execute(text, arguments, context);
             },
             rowsMax(text));

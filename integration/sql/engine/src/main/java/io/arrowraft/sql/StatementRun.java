@@ -55,6 +55,9 @@ final class StatementRun implements RowStream {
             && statement.session().transaction().isAutocommit();
     remainingRows = rowsMax;
     Duration retryUntil = Duration.ZERO;
+    if (retryable) {
+      statement.beginOptimistically();
+    }
     for (int attempt = 0; ; attempt++) {
       try {
         if (attempt > 1) {

@@ -49,14 +49,17 @@ class RequestCountsTest {
       textBlock =
           """
           # Timestamps, requests to stores, Raft entries, statements.
-          1 | 1 | 0 | SELECT c FROM t WHERE id = ?
+          0 | 1 | 0 | SELECT c FROM t WHERE id = ?
+          0 | 1 | 0 | SELECT id FROM t WHERE u = ? LIMIT 1
+          1 | 1 | 0 | SELECT c FROM t WHERE id IN (?, 400)
+          1 | 2 | 0 | SELECT id, u FROM t WHERE id = ? OR u = 400
           1 | 1 | 0 | SELECT c FROM t WHERE id BETWEEN ? AND ? + 99
           1 | 2 | 0 | SELECT c FROM t WHERE u = ?
           1 | 2 | 1 | UPDATE t SET c = c + 1 WHERE id = ?
           1 | 2 | 1 | UPDATE t SET k = k + 1 WHERE id = ?
           1 | 4 | 1 | UPDATE t SET u = -u WHERE id = ?
           1 | 3 | 1 | DELETE FROM t WHERE id = ?
-          1 | 2 | 1 | INSERT INTO t VALUES (1000 + ?, 0, 1000 + ?, 0)
+          1 | 1 | 1 | INSERT INTO t VALUES (1000 + ?, 0, 1000 + ?, 0)
           1 | 2 | 0 | BEGIN; SELECT c FROM t WHERE id = ?; SELECT k FROM t WHERE id = ?; COMMIT
           2 | 2 | 0 | BEGIN; SELECT c FROM t WHERE id = ? FOR UPDATE; COMMIT
           2 | 3 | 1 | BEGIN; UPDATE t SET c = 1 WHERE id = ?; UPDATE t SET k = 0 WHERE id = 401 - ?; COMMIT

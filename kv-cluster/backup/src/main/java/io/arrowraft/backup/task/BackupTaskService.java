@@ -38,8 +38,8 @@ public final class BackupTaskService {
 
   private BackupTaskService(Environment environment, LazyClient client) {
     this.lazyClient = client;
-    this.tasks = environment.loops().newPool("backup", THREADS, QUEUE_MAX);
-    this.fileReaders = environment.loops().newPool("backup-read", THREADS, QUEUE_MAX);
+    this.tasks = environment.loops().newBackgroundPool("backup", THREADS, QUEUE_MAX);
+    this.fileReaders = environment.loops().newBackgroundPool("backup-read", THREADS, QUEUE_MAX);
     this.rate = new TransferRate(environment.time());
   }
 

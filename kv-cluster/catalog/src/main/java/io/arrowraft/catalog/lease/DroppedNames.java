@@ -5,12 +5,17 @@ import io.arrowraft.catalog.record.CatalogRecords;
 import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.Transactions;
+import io.arrowraft.runtime.Async;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the names of recently dropped tables. Clients that have not yet seen a drop keep writing
@@ -19,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * such a name therefore waits for the leases to expire.
  */
 public final class DroppedNames {
+  private static final Logger LOG = LoggerFactory.getLogger(DroppedNames.class);
   private static final int PAGE = 1024;
 
   private final FenceWait fence;
@@ -101,15 +107,31 @@ public final class DroppedNames {
         transaction ->
             transaction
                 .scan(prefix, MetaKeys.endOf(prefix), PAGE)
-                .thenAccept(
-                    page -> {
-                      for (KeyValue pair : page.pairs()) {
-                        Timestamp now = transaction.timestamp();
-                        Timestamp gone = Drop.decode(pair.value()).latest(now);
-                        if (SchemaLease.endOf(gone).compareTo(now) < 0) {
-                          transaction.delete(pair.key());
-                        }
-                      }
-                    }));
+                .thenCompose(
+                    page ->
+                        Async.forEach(
+                            page.pairs(),
+                            pair -> removeIfExpired(transactions, transaction, pair))));
+  }
+
+  private static CompletableFuture<Void> removeIfExpired(
+      Transactions transactions, OptimisticTransaction transaction, KeyValue pair) {
+    Timestamp now = transaction.timestamp();
+    Drop drop = Drop.decode(pair.value());
+    Timestamp end = SchemaLease.endOf(drop.latest(now));
+    if (!now.isAfter(end)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // Reads without a timestamp learn of the expiry only through this scan.
+    KeyRange keys = KeyRange.prefix(TableKeys.tablePrefix(drop.tableId()));
+    return transactions
+        .resolveLocks(keys.start(), keys.end(), end)
+        .thenRun(() -> transaction.delete(pair.key()))
+        .exceptionally(
+            failure -> {
+              LOG.debug(
+                  "Failed to scan a dropped table for locks, so its name stays recorded", failure);
+              return null;
+            });
   }
 }

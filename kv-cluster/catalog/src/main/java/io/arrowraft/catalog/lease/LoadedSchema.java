@@ -34,8 +34,11 @@ public record LoadedSchema(
   }
 
   boolean isSameVersion(LoadedSchema other) {
-    return schema.tableId() == other.schema.tableId()
-        && schema.schemaVersion() == other.schema.schemaVersion();
+    return isVersion(other.schema);
+  }
+
+  boolean isVersion(TableSchema other) {
+    return schema.tableId() == other.tableId() && schema.schemaVersion() == other.schemaVersion();
   }
 
   /** Merges two observations of the same schema version. */

@@ -5,6 +5,7 @@ import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.StatementReader;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.Transactions;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Client-side cache of one table's schema. */
 public final class SchemaCache {
@@ -61,6 +63,46 @@ public final class SchemaCache {
     return reader instanceof WritableTransaction transaction
         ? fence(transaction).schema(transaction)
         : loadedAt(reader).thenApply(LoadedSchema::schema);
+  }
+
+  /**
+   * Returns whether a version is cached under a lease that has neither expired nor been revoked.
+   */
+  public boolean isLeased(TableSchema schema) {
+    return leaseOf(schema) != null;
+  }
+
+  private SchemaLease leaseOf(TableSchema schema) {
+    LoadedSchema known = latest;
+    return known != null
+            && known.isVersion(schema)
+            && !known.lease().isRevoked()
+            && transactions.estimatedMillis() < known.lease().end().physicalMillis()
+        ? known.lease()
+        : null;
+  }
+
+  /**
+   * Reads one key of the table without a timestamp. The result is unknown if {@code schema} may
+   * have been superseded.
+   *
+   * <p>This does not depend on a clock. Before a schema change continues, the holder of each lease
+   * has revoked it, or the change has scanned every region for locks at or after the lease's end.
+   *
+   * @param reader calls {@link Transactions#getLatest}, on any client of the cluster
+   */
+  public CompletableFuture<LatestValue> getLatest(
+      TableSchema schema, Supplier<CompletableFuture<LatestValue>> reader) {
+    SchemaLease lease = leaseOf(schema);
+    return lease == null
+        ? CompletableFuture.completedFuture(LatestValue.UNKNOWN)
+        : reader
+            .get()
+            .thenApply(
+                read ->
+                    !lease.isRevoked() && lease.end().isAfter(read.maxTs())
+                        ? read
+                        : LatestValue.UNKNOWN);
   }
 
   /** Returns the fence that binds a transaction to one schema version of this table. */

@@ -54,6 +54,10 @@ public final class SchemaLease {
     return revoked ? start : endOf(start);
   }
 
+  synchronized boolean isRevoked() {
+    return revoked;
+  }
+
   /** Registers a writer that may commit until the lease expires, unless it has been revoked. */
   synchronized boolean addWriter() {
     writers += revoked ? 0 : 1;

@@ -8,6 +8,7 @@ import io.arrowraft.client.layout.RowColumnLayout;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.Transactions;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A handle for reading and writing a table. The schema may change while the handle is in use. Each
@@ -267,6 +269,17 @@ public final class TableHandle {
               .get(key)
               .thenApply(stored -> stored.map(value -> view.codec().decode(key, value).row()));
         });
+  }
+
+  /** See {@link SchemaCache#isLeased}. */
+  public boolean isLeased(TableSchema schema) {
+    return schemas.isLeased(schema);
+  }
+
+  /** See {@link SchemaCache#getLatest}. */
+  public CompletableFuture<LatestValue> getLatest(
+      TableSchema schema, Supplier<CompletableFuture<LatestValue>> reader) {
+    return schemas.getLatest(schema, reader);
   }
 
   /**

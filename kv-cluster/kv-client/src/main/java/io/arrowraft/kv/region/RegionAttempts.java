@@ -118,7 +118,7 @@ final class RegionAttempts<Q, R> {
             .setRegionEpoch(region.epoch())
             .setPeer(target)
             .setClusterId(sender.clusterId())
-            .setPriority(sender.priority())
+            .setPriority(sender.priority(backoff))
             .setMaxExecutionDurationMs(Math.max(1, timeout.toMillis()))
             .setRequestSource(sender.caller(backoff))
             .setIsRetryRequest(isRetry)

@@ -9,6 +9,7 @@ import io.arrowraft.proto.kvrpcpb.CommandPri;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -189,9 +190,11 @@ final class RegionRequestSender {
     return caller.isEmpty() ? options.applicationName() : caller;
   }
 
-  /** Returns the priority of all requests from this client. */
-  CommandPri priority() {
-    return Wire.of(options.priority());
+  /** Returns the client's priority, except that the data of batch writes is low by default. */
+  CommandPri priority(Backoff backoff) {
+    return options.priority() == Priority.NORMAL && backoff.isBatchData()
+        ? CommandPri.Low
+        : Wire.of(options.priority());
   }
 
   private Duration requestTimeout() {

@@ -72,6 +72,11 @@ public final class Backoff {
     return throttled ? Optional.of(retries.window()) : Optional.empty();
   }
 
+  /** Returns whether this branch sends the data of a batch write, as opposed to its commit. */
+  public boolean isBatchData() {
+    return throttled && budget.overloadPolicy() == OverloadPolicy.SLOW_STORES;
+  }
+
   /**
    * Records that part of the operation has completed, which may extend the deadline and grow the
    * congestion window.

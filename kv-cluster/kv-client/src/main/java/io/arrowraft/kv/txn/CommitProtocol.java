@@ -42,11 +42,11 @@ final class CommitProtocol {
    */
   CommitProtocol(CommitModes modes, Writes writes, List<Bytes> locked, long latest, long newest) {
     long keyBytes = locked.stream().mapToLong(Bytes::length).sum();
-    this.onePhase = modes.onePhase() || writes.onePhase();
+    this.onePhase = modes.onePhase() || writes.oneRound();
     // A check-only mutation leaves no lock, so async commit recovery could not determine whether
     // the check passed.
     this.async =
-        modes.async()
+        (modes.async() || writes.oneRound())
             && locked.size() == writes.mutations().size()
             && locked.size() <= modes.asyncKeysMax()
             && keyBytes <= modes.asyncKeyBytesMax();
@@ -63,7 +63,7 @@ final class CommitProtocol {
 
   /** Returns whether a one-phase or async commit should be attempted. */
   static boolean isApplicable(CommitModes modes, Writes writes, List<Bytes> locked) {
-    return (modes.onePhase() || writes.onePhase() || modes.async()) && !locked.isEmpty();
+    return (modes.onePhase() || writes.oneRound() || modes.async()) && !locked.isEmpty();
   }
 
   /** Adds the one-phase and async commit fields to a prewrite request. */

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * The commit fences (upper limits on the commit timestamp) of one transaction, keyed by the object
- * that each protects, in the order of first use.
+ * that each protects, in the order of first use. A fence may use another client, so its futures can
+ * complete on any thread.
  */
 final class Fences {
   private final Map<Object, CommitFence> bySubject = new LinkedHashMap<>();

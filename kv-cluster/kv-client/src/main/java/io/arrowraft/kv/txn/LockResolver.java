@@ -104,10 +104,32 @@ public final class LockResolver {
               LockInfo lock = owned.get(0);
               return lock.getLockTtl() != 0 || ended.get(Primary.of(lock)) != null
                   ? CompletableFuture.completedFuture(null)
-                  : statusAt(Timestamps.MAX, lock, 0, backoff)
-                      .thenAccept(status -> remember(lock, status));
+                  : rollBackOwner(lock, backoff);
             })
         .thenCompose(decided -> clearForWrite(locks, backoff));
+  }
+
+  private CompletableFuture<Void> rollBackOwner(LockInfo lock, Backoff backoff) {
+    return isForged(lock, backoff)
+        .thenCompose(
+            forged ->
+                forged
+                    ? CompletableFuture.completedFuture(null)
+                    : statusAt(Timestamps.MAX, lock, 0, backoff)
+                        .thenAccept(status -> remember(lock, status)));
+  }
+
+  /** Returns whether a restricted user's lock names the primary lock of another user. */
+  private CompletableFuture<Boolean> isForged(LockInfo lock, Backoff backoff) {
+    if (lock.getOwnerHash() == 0) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return calls
+        .timestamp(backoff)
+        .thenCompose(now -> checkStatus(lock, 0, now, false, backoff))
+        .thenApply(
+            status ->
+                status.hasLockInfo() && status.getLockInfo().getOwnerHash() != lock.getOwnerHash());
   }
 
   /**
@@ -348,7 +370,12 @@ public final class LockResolver {
   private CompletableFuture<TransactionStatus> resolveStatus(
       LockInfo lock, long callerTs, long now, CheckTxnStatusResponse response, Backoff backoff) {
     LockInfo primary = response.getLockInfo();
-    boolean expired = Timestamps.isExpired(primary.getLockVersion(), primary.getLockTtl(), now);
+    // An async commit may have been acknowledged, so its readers must not wait for a long lock TTL.
+    // Its minimum commit timestamp is about the time of its prewrite.
+    boolean expired =
+        Timestamps.isExpired(primary.getLockVersion(), primary.getLockTtl(), now)
+            || Timestamps.isExpired(
+                primary.getMinCommitTs(), calls.options().locks().ttl().toMillis(), now);
     if (!primary.getUseAsyncCommit() || response.getCommitVersion() > 0) {
       return CompletableFuture.completedFuture(interpret(lock, response));
     }

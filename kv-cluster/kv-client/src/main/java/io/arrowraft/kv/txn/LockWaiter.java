@@ -10,6 +10,7 @@ import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.kv.retry.BackoffKind;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,9 @@ final class LockWaiter {
 
   /** The end of the wait; null if only the operation's deadline applies. */
   private final Deadline deadline;
+
+  /** The end of the wait for async commits; null until one is encountered. */
+  private Deadline commitDeadline;
 
   LockWaiter(RegionCalls calls, LockResolver resolver, LockWaitPolicy policy) {
     this.calls = calls;
@@ -66,10 +70,30 @@ final class LockWaiter {
         .liveAmong(locks, backoff)
         .thenCompose(
             live ->
-                (live.isEmpty() || policy.skipLocked()
-                        ? backoff.requireTimeLeft(BackoffKind.LOCK, LockResolver.describe(locks))
-                        : pause(live))
-                    .thenApply(ready -> policy.skipLocked() ? keysOf(live) : List.of()));
+                mayHaveCommitted(live)
+                    ? backoff
+                        .pause(BackoffKind.LOCK, LockResolver.describe(live))
+                        .thenApply(paused -> List.of())
+                    : (live.isEmpty() || policy.skipLocked()
+                            ? backoff.requireTimeLeft(
+                                BackoffKind.LOCK, LockResolver.describe(locks))
+                            : pause(live))
+                        .thenApply(ready -> policy.skipLocked() ? keysOf(live) : List.of()));
+  }
+
+  /**
+   * An async commit is acknowledged while it still holds its locks. They are released at once, or
+   * can be resolved after the short lock TTL, so they cause neither a failure nor a skipped key.
+   */
+  private boolean mayHaveCommitted(List<LockInfo> live) {
+    if (live.stream().noneMatch(LockInfo::getUseAsyncCommit)) {
+      return false;
+    }
+    TimeSource time = calls.environment().time();
+    if (commitDeadline == null) {
+      commitDeadline = Deadline.after(calls.options().locks().ttl().multipliedBy(2), time);
+    }
+    return !commitDeadline.isExpired(time);
   }
 
   private CompletableFuture<Void> pause(List<LockInfo> live) {

@@ -56,6 +56,10 @@ final class MergedScan {
    * limit was reached.
    */
   private Optional<Bytes> merge(ScanRange range, ScanPage page) {
+    if (own.isEmpty()) {
+      merged.addAll(page.pairs());
+      return Optional.empty();
+    }
     TreeMap<Bytes, Bytes> rows = new TreeMap<>();
     page.pairs().forEach(pair -> rows.put(pair.key(), pair.value()));
     for (Mutation mutation : over(range, page).values()) {

@@ -52,8 +52,12 @@ public final class PessimisticTransaction implements WritableTransaction {
   private final LockedValues lockedValues = new LockedValues();
   private final CallOrder order = new CallOrder();
   private volatile boolean finished;
-  private volatile boolean onePhase;
+  private volatile boolean oneRound;
   private volatile boolean selfContained;
+  private volatile boolean skipsInsertLocks;
+
+  /** Whether the buffer has inserts whose keys are not locked. */
+  private volatile boolean insertedUnlocked;
 
   /** Whether the transaction has read at a timestamp at which it holds no lock. */
   private volatile boolean readLatest;
@@ -163,9 +167,9 @@ public final class PessimisticTransaction implements WritableTransaction {
     locks.failWaits(enabled);
   }
 
-  /** Tries one-phase commit even if the client's options do not enable it. */
-  public void enableOnePhaseCommit() {
-    onePhase = true;
+  /** Tries one-phase or async commit even if the client's options do not enable them. */
+  public void enableOneRoundCommit() {
+    oneRound = true;
   }
 
   /**
@@ -174,6 +178,20 @@ public final class PessimisticTransaction implements WritableTransaction {
    */
   public void markAsSelfContained() {
     selfContained = true;
+  }
+
+  /**
+   * Lets the next write take no locks, if it only inserts keys and this transaction holds none. The
+   * transaction must then commit next, which it does optimistically: the commit reports existing
+   * keys, and fails with {@link ErrorCode#WRITE_CONFLICT} instead of waiting for a lock.
+   */
+  public void skipInsertLocks() {
+    skipsInsertLocks = true;
+  }
+
+  /** Returns whether {@link #skipInsertLocks} has taken effect. */
+  public boolean hasSkippedLocks() {
+    return insertedUnlocked;
   }
 
   /** Returns whether no write is in progress, which savepoints require. */
@@ -294,6 +312,15 @@ public final class PessimisticTransaction implements WritableTransaction {
     }
     absent.removeIf(lockedValues::isLockedAndAbsent);
     any.removeIf(lockedValues::isLocked);
+    if (skipsInsertLocks
+        && any.isEmpty()
+        && !absent.isEmpty()
+        && locks.statements() == 0
+        && checks.isEmpty()) {
+      insertedUnlocked = true;
+      buffer.atomically(() -> changes.forEach(this::buffer));
+      return CompletableFuture.completedFuture(null);
+    }
     return statement(absent, KeyLocks.LockMode.LOCK_NEW, wait)
         .thenCompose(locked -> statement(any, KeyLocks.LockMode.LOCK, wait))
         .thenAccept(locked -> buffer.atomically(() -> changes.forEach(this::buffer)));
@@ -303,7 +330,13 @@ public final class PessimisticTransaction implements WritableTransaction {
     switch (change.kind()) {
       case DELETE -> buffer.delete(change.key());
       case UNCHANGED -> buffer.unchanged(change.key(), change.value());
-      default -> buffer.put(change.key(), change.value());
+      default -> {
+        if (insertedUnlocked && change.kind() == KeyChange.Kind.INSERT) {
+          buffer.insert(change.key(), change.value());
+        } else {
+          buffer.put(change.key(), change.value());
+        }
+      }
     }
   }
 
@@ -327,6 +360,9 @@ public final class PessimisticTransaction implements WritableTransaction {
     if (wanted.isEmpty()) {
       return CompletableFuture.completedFuture(new TreeMap<>());
     }
+    if (insertedUnlocked) {
+      return CompletableFuture.failedFuture(needsLocks());
+    }
     return transactions
         .calls()
         .uncancellable(
@@ -338,6 +374,12 @@ public final class PessimisticTransaction implements WritableTransaction {
                 rollback(); // unblocks transactions waiting for these locks
               }
             });
+  }
+
+  private TransactionAbortedException needsLocks() {
+    return new TransactionAbortedException(
+        ErrorCode.WRITE_CONFLICT,
+        "Transaction " + startTimestamp + " needs the locks that its inserts have skipped");
   }
 
   @Override
@@ -409,10 +451,7 @@ public final class PessimisticTransaction implements WritableTransaction {
     return !handedOver
         ? CompletableFuture.completedFuture(Optional.empty())
         : new CommitOutcomeCheck(
-                transactions.calls(),
-                transactions.resolver(),
-                locks.primary(),
-                startTimestamp.value())
+                transactions.calls(), transactions.resolver(), primary(), startTimestamp.value())
             .resolve(backoff)
             .thenApply(committed -> committed.map(Timestamp::new));
   }
@@ -431,6 +470,9 @@ public final class PessimisticTransaction implements WritableTransaction {
     if (lateFailure != null) {
       return CompletableFuture.failedFuture(lateFailure);
     }
+    if (insertedUnlocked && !checks.isEmpty()) {
+      return CompletableFuture.failedFuture(needsLocks());
+    }
     if (buffer.isEmpty() && locks.statements() <= 1) {
       // A read-only transaction with at most one locking statement needs no commit, because one
       // statement reads a consistent state. With several statements, only a real commit verifies
@@ -441,7 +483,7 @@ public final class PessimisticTransaction implements WritableTransaction {
               ? CompletableFuture.completedFuture(locks.forUpdateTs())
               : transactions.calls().timestamp(backoff);
       return readBy
-          .thenCompose(fences::permit)
+          .thenCompose(ts -> Async.on(transactions.calls().loop()::run, fences.permit(ts)))
           .thenCompose(permitted -> locks.releaseAll())
           .thenApply(none -> startTimestamp);
     }
@@ -451,11 +493,12 @@ public final class PessimisticTransaction implements WritableTransaction {
         new Writes(
             startTimestamp.value(),
             mutations(),
-            locks.primary(),
+            primary(),
             locks.forUpdateTs(),
             locks.held(),
+            /* waitsForLocks= */ !insertedUnlocked,
             selfContained && !readLatest ? CommitOrder.AFTER_BEGIN : CommitOrder.AFTER_CALL,
-            onePhase);
+            oneRound);
     return new TwoPhaseCommit(
             transactions.calls(),
             transactions.resolver(),
@@ -467,6 +510,10 @@ public final class PessimisticTransaction implements WritableTransaction {
             checks)
         .run(backoff)
         .thenApply(Timestamp::new);
+  }
+
+  private Bytes primary() {
+    return insertedUnlocked ? buffer.mutations().iterator().next().key() : locks.primary();
   }
 
   /**

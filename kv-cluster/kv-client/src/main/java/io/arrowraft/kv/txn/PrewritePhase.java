@@ -44,6 +44,11 @@ record PrewritePhase(
       // commit.
     }
 
+    /** Returns whether {@link #abortsOnNewerLock} also applies to older transactions. */
+    default boolean abortsOnOlderLock() {
+      return false;
+    }
+
     /**
      * Returns whether the transaction fails immediately when it encounters the lock of a newer
      * transaction.
@@ -112,7 +117,8 @@ record PrewritePhase(
    * Since only newer transactions wait for older ones, no wait-for cycle can form.
    */
   private boolean shouldAbortOn(LockInfo lock, Backoff attempts) {
-    return Long.compareUnsigned(lock.getLockVersion(), startTs) > 0
+    return (Long.compareUnsigned(lock.getLockVersion(), startTs) > 0
+            || requests.abortsOnOlderLock())
         && requests.abortsOnNewerLock(attempts);
   }
 }

@@ -57,7 +57,7 @@ record PrimaryCommit(RegionCalls calls, SecondPhase secondPhase, Fences fences, 
         : backoff
             .requireTimeLeft(
                 BackoffKind.CONFLICT, "the commit timestamp repeatedly exceeded the commit fence")
-            .thenCompose(inTime -> fences.extend(ts))
+            .thenCompose(inTime -> Async.on(calls.loop()::run, fences.extend(ts)))
             .thenCompose(extended -> calls.timestamp(backoff))
             .thenCompose(later -> permitted(later, backoff));
   }

@@ -13,6 +13,7 @@ import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.Op;
 import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
 import io.arrowraft.proto.kvrpcpb.ScanLockResponse;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,6 +30,9 @@ import java.util.function.Consumer;
  */
 final class RangeLocks {
   private static final int PAGE = 1024;
+
+  /** The letter t and the table id. */
+  private static final int TABLE_PREFIX_LENGTH = 1 + Long.BYTES;
 
   private final RegionCalls calls;
   private final LockResolver resolver;
@@ -71,7 +75,8 @@ final class RangeLocks {
   }
 
   /**
-   * Adds the locks in several ranges to {@code found}. One request covers all ranges in a region.
+   * Adds the locks in several ranges to {@code found}. One request covers all ranges of a table in
+   * a region.
    *
    * @param ranges by start key; they must not overlap
    */
@@ -83,7 +88,7 @@ final class RangeLocks {
     if (start == null) {
       return CompletableFuture.completedFuture(null);
     }
-    return page(start, ranges.lastEntry().getValue().end(), backoff)
+    return page(start, endOfScan(ranges, start), backoff)
         .thenCompose(
             page -> {
               ScanLockResponse response = page.response();
@@ -104,6 +109,17 @@ final class RangeLocks {
               }
               return collect(ranges, page.next(), found, backoff);
             });
+  }
+
+  /** A scan must not span the keys of other tables or of the catalog, which grants may protect. */
+  private static Bytes endOfScan(NavigableMap<Bytes, KeyRange> ranges, Bytes start) {
+    boolean ofTable = start.length() >= TABLE_PREFIX_LENGTH && start.at(0) == 't';
+    Bytes last =
+        ofTable
+            ? ranges.lowerKey(
+                KeyRange.prefix(Arrays.copyOf(start.unsafeArray(), TABLE_PREFIX_LENGTH)).end())
+            : ranges.floorKey(start);
+    return ranges.get(last).end();
   }
 
   private CompletableFuture<Page> page(Bytes start, Bytes end, Backoff backoff) {

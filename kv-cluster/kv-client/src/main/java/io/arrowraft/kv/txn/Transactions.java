@@ -7,12 +7,17 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.kv.keyvalue.ChangePage;
 import io.arrowraft.kv.keyvalue.ChangeRange;
+import io.arrowraft.kv.keyvalue.KeyValueValidator;
+import io.arrowraft.kv.keyvalue.Wire;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.region.RegionCalls;
 import io.arrowraft.kv.region.RegionRequest;
 import io.arrowraft.kv.retry.Backoff;
+import io.arrowraft.proto.kvrpcpb.GetRequest;
+import io.arrowraft.proto.kvrpcpb.GetResponse;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;
@@ -26,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,6 +63,9 @@ public final class Transactions {
   private final Set<DistributedTransaction> keptAliveDistributed = new LinkedHashSet<>();
 
   private final BiFunction<Transactions, Bytes, CommitFence> guards;
+
+  /** The placement driver's time minus the local monotonic clock; too late until it is measured. */
+  private volatile long clockOffsetMillis = Long.MAX_VALUE / 2;
 
   /**
    * Creates the transaction API.
@@ -149,6 +158,31 @@ public final class Transactions {
   }
 
   /**
+   * Reads the newest committed value of one key without fetching a timestamp. A known result is
+   * linearizable with the other reads and writes of that key (rule 38).
+   *
+   * @param caller as in {@link #beginPessimistic(String)}
+   */
+  public CompletableFuture<LatestValue> getLatest(Bytes key, String caller) {
+    RegionRequest<GetRequest, GetResponse> request =
+        TxnRequests.getFromLeader(
+            context ->
+                GetRequest.newBuilder()
+                    .setContext(context)
+                    .setKey(Wire.of(key))
+                    .setVersion(Timestamps.MAX)
+                    .setNeedMaxTs(true)
+                    .build());
+    return calls.operation(
+        backoff -> {
+          new KeyValueValidator(limits()).key(key);
+          return calls
+              .callByKey(KeySpace.TRANSACTIONAL, key, request, backoff.onBehalfOf(caller))
+              .thenApply(LatestValue::of);
+        });
+  }
+
+  /**
    * Returns one page of the changes committed to a key range between two timestamps. Once a page
    * has been returned, no further change to its keys can commit in that interval. Fails with {@link
    * io.arrowraft.client.error.ErrorCode#TIMESTAMP_TOO_OLD} if garbage collection has passed the
@@ -181,7 +215,29 @@ public final class Transactions {
 
   /** Returns a new timestamp from the placement driver. */
   public CompletableFuture<Timestamp> timestamp() {
-    return calls.operation(backoff -> calls.timestamp(backoff).thenApply(Timestamp::new));
+    long requestedMillis = localMillis();
+    return calls.operation(
+        backoff ->
+            calls
+                .timestamp(backoff)
+                .thenApply(
+                    value -> {
+                      Timestamp fetched = new Timestamp(value);
+                      clockOffsetMillis = fetched.physicalMillis() - requestedMillis;
+                      return fetched;
+                    }));
+  }
+
+  /**
+   * Estimates the placement driver's time from the last result of {@link #timestamp}. Its clock can
+   * jump, so only a limit on staleness may depend on the result.
+   */
+  public long estimatedMillis() {
+    return localMillis() + clockOffsetMillis;
+  }
+
+  private long localMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(calls.environment().time().nanos());
   }
 
   /**

@@ -105,7 +105,7 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
     CompletableFuture<Long> result = new CompletableFuture<>();
     prepare(backoff)
         .thenCompose(prepared -> prewrite(backoff))
-        .thenCompose(prewritten -> checks.verify(backoff))
+        .thenCompose(prewritten -> Async.on(calls.loop()::run, checks.verify(backoff)))
         .thenCompose(verified -> decide(backoff))
         .whenComplete(
             (commitTs, failure) -> {
@@ -315,6 +315,11 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
   @Override
   public boolean abortsOnNewerLock(Backoff attempts) {
     return !writes.isPessimistic() && (early == null || !attempts.isOutcomeUnknown());
+  }
+
+  @Override
+  public boolean abortsOnOlderLock() {
+    return !writes.waitsForLocks();
   }
 
   // Rollback.

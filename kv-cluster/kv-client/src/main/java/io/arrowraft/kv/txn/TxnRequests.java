@@ -82,9 +82,12 @@ final class TxnRequests {
   private TxnRequests() {}
 
   static RegionRequest<GetRequest, GetResponse> get(Function<Context, GetRequest> build) {
+    return getFromLeader(build).ofAnyReplica();
+  }
+
+  static RegionRequest<GetRequest, GetResponse> getFromLeader(Function<Context, GetRequest> build) {
     return new RegionRequest<>(
-            GET, build, Wire.regionError(GetResponse::hasRegionError, GetResponse::getRegionError))
-        .ofAnyReplica();
+        GET, build, Wire.regionError(GetResponse::hasRegionError, GetResponse::getRegionError));
   }
 
   static RegionRequest<BatchGetRequest, BatchGetResponse> batchGet(

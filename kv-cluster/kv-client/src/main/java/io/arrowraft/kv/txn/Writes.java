@@ -12,8 +12,10 @@ import java.util.Map;
  *     one
  * @param forUpdateTs the highest timestamp at which keys were pessimistically locked; 0 if none was
  * @param held the for-update timestamp of each key that has a pessimistic lock
+ * @param waitsForLocks whether the prewrite may wait for the lock of another transaction
  * @param order which other commits this commit must follow
- * @param onePhase whether to try one-phase commit even if the client's options do not enable it
+ * @param oneRound whether to try one-phase or async commit even if the client's options do not
+ *     enable them
  */
 record Writes(
     long startTs,
@@ -21,8 +23,9 @@ record Writes(
     Bytes primary,
     long forUpdateTs,
     Map<Bytes, Long> held,
+    boolean waitsForLocks,
     CommitOrder order,
-    boolean onePhase) {
+    boolean oneRound) {
   Writes {
     mutations = List.copyOf(mutations);
   }
@@ -31,7 +34,7 @@ record Writes(
   static Writes optimistic(long startTs, List<Mutation> mutations, CommitOrder order) {
     Bytes primary =
         mutations.stream().filter(Mutation::leavesLock).findFirst().orElse(mutations.get(0)).key();
-    return new Writes(startTs, mutations, primary, 0, Map.of(), order, false);
+    return new Writes(startTs, mutations, primary, 0, Map.of(), true, order, false);
   }
 
   boolean isPessimistic() {

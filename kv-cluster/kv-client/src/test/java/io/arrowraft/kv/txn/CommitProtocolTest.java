@@ -8,6 +8,8 @@ import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.CommitModes;
+import io.arrowraft.client.options.LockTimes;
+import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.kv.fake.CrashingConnections;
@@ -18,6 +20,7 @@ import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.errorpb.RegionNotFound;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -41,11 +44,32 @@ class CommitProtocolTest {
   }
 
   @Test
-  void transactionThatEnablesOnePhaseCommitUsesItOnlyWithinOneRegion() {
+  void acknowledgedAsyncCommitOfLostClientBlocksNoWaitLocksOnlyBriefly() {
+    cluster.split(KeySpace.TRANSACTIONAL, "b");
+    CrashingConnections connections = cluster.connections();
+    connections.crashAtFirst("KvCommit");
+    PessimisticTransaction lost =
+        world.await(cluster.client(connections, EARLY).beginPessimistic());
+    world.await(lost.put(key("a"), key("1")));
+    world.await(lost.put(key("b"), key("1")));
+    world.await(lost.commit());
+    long committedMillis = world.await(client.timestamp()).physicalMillis();
+
+    PessimisticTransaction next = world.await(client.beginPessimistic());
+
+    assertThat(world.await(next.batchGetForUpdate(List.of(key("a")), LockWaitPolicy.NOWAIT)))
+        .containsEntry(key("a"), key("1"));
+    assertThat(
+            Duration.ofMillis(world.await(client.timestamp()).physicalMillis() - committedMillis))
+        .isLessThan(LockTimes.defaults().managedTtl().dividedBy(2));
+  }
+
+  @Test
+  void transactionThatEnablesOneRoundCommitNeedsNoCommitRequestWithinOneRegion() {
     KvClient twoPhase = cluster.client(ClientOptions.of(FakeCluster.PD_ADDRESS));
     for (String value : new String[] {"1", "2"}) {
       PessimisticTransaction transaction = world.await(twoPhase.beginPessimistic());
-      transaction.enableOnePhaseCommit();
+      transaction.enableOneRoundCommit();
       world.await(transaction.put(key("a"), key(value)));
       world.await(transaction.put(key("b"), key(value)));
       if (value.equals("2")) {

@@ -8,6 +8,7 @@ import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.kv.fake.FakeCluster;
 import io.arrowraft.kv.fake.FakeCluster.Fault;
 import io.arrowraft.kv.fake.PausedConnections;
+import io.arrowraft.proto.kvrpcpb.CommandPri;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,20 @@ class TaskRetryTest extends DistributedFixture {
 
     world.await(driver.commit());
     assertThat(everything()).isEqualTo("a=first b=first");
+  }
+
+  @Test
+  void sendsRowsWithLowPriorityAndCommitsWithNormalPriority() {
+    DistributedTransaction driver = begin(1);
+    TaskWriteSet task = task(driver, 0, 1);
+    cluster.priorities().clear();
+    world.await(prewrite(task, "a=first"));
+    assertThat(cluster.priorities()).contains(CommandPri.Low);
+    world.await(task.finish());
+
+    cluster.priorities().clear();
+    world.await(driver.commit());
+    assertThat(cluster.priorities()).containsExactly(CommandPri.Normal);
   }
 
   @Test

@@ -45,6 +45,8 @@ public final class IoThreads implements AutoCloseable {
     this.group = group;
     this.threads = StreamSupport.stream(group.spliterator(), false).map(IoThread::new).toList();
     this.closeTimeout = closeTimeout;
+    // Netty starts a thread on first use, and it would inherit the priority of that user.
+    group.forEach(thread -> thread.execute(() -> {}));
   }
 
   /**

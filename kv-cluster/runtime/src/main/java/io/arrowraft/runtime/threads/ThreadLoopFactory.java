@@ -26,6 +26,7 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
   private final String prefix;
   private final Optional<ScheduledExecutorService> ioThread;
   private final FaultHandler faults;
+  private final BackgroundThreads background;
   private final List<StoppableLoop> loops = new ArrayList<>();
   private final List<ThreadWorkerPool> pools = new ArrayList<>();
 
@@ -36,7 +37,7 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
    * @param faults notified of every uncaught exception in a task
    */
   public ThreadLoopFactory(String prefix, FaultHandler faults) {
-    this(prefix, faults, Optional.empty());
+    this(prefix, faults, Optional.empty(), BackgroundThreads.unrestricted());
   }
 
   /**
@@ -46,7 +47,11 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
    * @param ioThread a single-threaded executor, which must outlive this factory
    */
   public ThreadLoopFactory(
-      String prefix, FaultHandler faults, Optional<ScheduledExecutorService> ioThread) {
+      String prefix,
+      FaultHandler faults,
+      Optional<ScheduledExecutorService> ioThread,
+      BackgroundThreads background) {
+    this.background = background;
     this.ioThread =
         ioThread.filter(any -> Runtime.getRuntime().availableProcessors() <= SHARING_CORES_MAX);
     this.prefix = prefix;
@@ -72,10 +77,25 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
   }
 
   @Override
-  public synchronized WorkerPool newPool(String name, int threads, int queueMax) {
-    ThreadWorkerPool pool = new ThreadWorkerPool(prefix + "-" + name, threads, queueMax, faults);
+  public WorkerPool newPool(String name, int threads, int queueMax) {
+    return newPool(name, threads, queueMax, BackgroundThreads.unrestricted());
+  }
+
+  private synchronized WorkerPool newPool(
+      String name, int threads, int queueMax, BackgroundThreads policy) {
+    ThreadWorkerPool pool =
+        new ThreadWorkerPool(prefix + "-" + name, threads, queueMax, faults, policy);
+    if (background.lowersPriority()) {
+      // A thread inherits the priority of the thread that starts it.
+      pool.startAllThreads();
+    }
     pools.add(pool);
     return pool;
+  }
+
+  @Override
+  public WorkerPool newBackgroundPool(String name, int threads, int queueMax) {
+    return newPool(name, threads, queueMax, background);
   }
 
   /** Stops all loops and pools. Tasks that have not started are dropped. */

@@ -30,6 +30,7 @@ final class ThreadWorkerPool implements WorkerPool {
   private final String name;
   private final int queueMax;
   private final FaultHandler faults;
+  private final BackgroundThreads policy;
   private final ThreadPoolExecutor turns;
   private final List<Queue<Runnable>> byPriority = new ArrayList<>();
   private final AtomicInteger waiting = new AtomicInteger();
@@ -43,7 +44,9 @@ final class ThreadWorkerPool implements WorkerPool {
    */
   private int begun;
 
-  ThreadWorkerPool(String name, int threads, int queueMax, FaultHandler faults) {
+  ThreadWorkerPool(
+      String name, int threads, int queueMax, FaultHandler faults, BackgroundThreads policy) {
+    this.policy = policy;
     this.name = name;
     this.queueMax = queueMax;
     this.faults = faults;
@@ -59,11 +62,23 @@ final class ThreadWorkerPool implements WorkerPool {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
             task -> {
-              Thread thread = new Thread(task, name + "-" + next.getAndIncrement());
+              Thread thread =
+                  new Thread(
+                      () -> {
+                        policy.enter();
+                        task.run();
+                      },
+                      name + "-" + next.getAndIncrement());
               thread.setDaemon(true);
               return thread;
             });
     turns.allowCoreThreadTimeOut(true);
+  }
+
+  /** Starts the threads now, and keeps them while they are idle. */
+  void startAllThreads() {
+    turns.allowCoreThreadTimeOut(false);
+    turns.prestartAllCoreThreads();
   }
 
   @Override
@@ -89,7 +104,7 @@ final class ThreadWorkerPool implements WorkerPool {
     }
     waiting.decrementAndGet();
     try {
-      task.run();
+      policy.run(task);
     } catch (Throwable failure) {
       faults.report("worker pool " + name, failure);
     }

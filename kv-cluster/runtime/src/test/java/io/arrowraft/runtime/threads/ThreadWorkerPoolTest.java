@@ -31,7 +31,13 @@ class ThreadWorkerPoolTest {
 
   @Test
   void runsHighPriorityFirstWithoutStarvingLowPriority() throws Exception {
-    pool = new ThreadWorkerPool("test", 1, 100, (component, cause) -> fault.set(cause));
+    pool =
+        new ThreadWorkerPool(
+            "test",
+            1,
+            100,
+            (component, cause) -> fault.set(cause),
+            BackgroundThreads.unrestricted());
     hold();
     List<Priority> order = Collections.synchronizedList(new ArrayList<>());
     CountDownLatch done = new CountDownLatch(60);
@@ -56,7 +62,9 @@ class ThreadWorkerPoolTest {
 
   @Test
   void rejectsTasksWhileQueueIsFull() throws Exception {
-    pool = new ThreadWorkerPool("test", 1, 2, (component, cause) -> fault.set(cause));
+    pool =
+        new ThreadWorkerPool(
+            "test", 1, 2, (component, cause) -> fault.set(cause), BackgroundThreads.unrestricted());
     hold();
     CountDownLatch done = new CountDownLatch(2);
     pool.execute(done::countDown);
@@ -76,7 +84,13 @@ class ThreadWorkerPoolTest {
   void runsEveryTaskOnceWithConcurrentSubmitters() throws Exception {
     int callers = 4;
     int each = 20_000;
-    pool = new ThreadWorkerPool("test", 3, callers * each, (component, cause) -> fault.set(cause));
+    pool =
+        new ThreadWorkerPool(
+            "test",
+            3,
+            callers * each,
+            (component, cause) -> fault.set(cause),
+            BackgroundThreads.unrestricted());
     AtomicInteger runs = new AtomicInteger();
     CountDownLatch done = new CountDownLatch(callers * each);
     for (int caller = 0; caller < callers; caller++) {
@@ -100,7 +114,13 @@ class ThreadWorkerPoolTest {
 
   @Test
   void releasesResourcesOfQueuedTasksOnClose() throws Exception {
-    pool = new ThreadWorkerPool("test", 1, 100, (component, cause) -> fault.set(cause));
+    pool =
+        new ThreadWorkerPool(
+            "test",
+            1,
+            100,
+            (component, cause) -> fault.set(cause),
+            BackgroundThreads.unrestricted());
     hold();
     AtomicInteger ran = new AtomicInteger();
     AtomicInteger released = new AtomicInteger();

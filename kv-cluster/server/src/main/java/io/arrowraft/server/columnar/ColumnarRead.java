@@ -1,6 +1,5 @@
 package io.arrowraft.server.columnar;
 
-import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
 import io.arrowraft.coprocessor.columnar.chunk.PackedKeys;
 import io.arrowraft.coprocessor.columnar.delta.OverlayScan;
@@ -9,6 +8,7 @@ import io.arrowraft.coprocessor.columnar.directory.Chunk;
 import io.arrowraft.coprocessor.columnar.directory.ChunkPart;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
@@ -51,7 +51,7 @@ public final class ColumnarRead {
 
   private final ColumnarTier tier;
   private final Plan plan;
-private final boolean buildsChunks;
+  private final boolean buildsChunks;
   private final RegionSnapshot snapshot;
   private final ReadView view;
   private final MemoryAccount memory;
@@ -76,9 +76,14 @@ private final boolean buildsChunks;
   private long bytes;
 
   ColumnarRead(
-      ColumnarTier tier, PlanRequest request, RegionSnapshot snapshot, ReadView view, MemoryAccount memory) {
+      ColumnarTier tier,
+      PlanRequest request,
+      RegionSnapshot snapshot,
+      ReadView view,
+      MemoryAccount memory) {
     this.tier = tier;
-    this.plan = request.plan(); this.buildsChunks = request.buildsChunks();
+    this.plan = request.plan();
+    this.buildsChunks = request.buildsChunks();
     this.snapshot = snapshot;
     this.view = view;
     this.memory = memory;
@@ -92,7 +97,8 @@ private final boolean buildsChunks;
    * @param paged whether the scan may have to stop after any row
    */
   public Subrange firstOf(KeyRange range, boolean paged) {
-    Optional<Chunk> first = isPoint(range) ? Optional.empty() : tier.firstIn(regionId(), range);
+    Optional<Chunk> first =
+        isPoint(range) && !buildsChunks ? Optional.empty() : tier.firstIn(regionId(), range);
     if (first.isEmpty()) {
       return withoutChunk(range);
     }
@@ -110,7 +116,9 @@ private final boolean buildsChunks;
       }
       open(chunk, keys.get(), paged || !ColumnarPlans.acceptsAnyOrder(plan));
     }
-    return scan.isEmpty() || locksEncountered > LOCKS_PER_CHUNK_MAX ? withoutChunk(part) : upToLock(part);
+    return scan.isEmpty() || locksEncountered > LOCKS_PER_CHUNK_MAX
+        ? withoutChunk(part)
+        : upToLock(part);
   }
 
   private Subrange withoutChunk(KeyRange range) {
@@ -118,9 +126,11 @@ private final boolean buildsChunks;
     return Subrange.ofRows(range);
   }
 
-  /** Returns whether a read of this many rows took any from row storage for lack of a usable chunk. */
+  /**
+   * Returns whether a read of this many rows took any from row storage for lack of a usable chunk.
+   */
   public boolean lacksChunks(long allRows) {
-    return missedChunk && allRows > rowsRead() ;
+    return missedChunk && allRows > rowsRead() && tier.config().diskBytesMax() > 0;
   }
 
   static boolean isPoint(KeyRange range) {
@@ -136,7 +146,8 @@ private final boolean buildsChunks;
   }
 
   private boolean isWorthOpening(PackedKeys keys, KeyRange part) {
-    return buildsChunks || OverlayScan.rowsIn(keys, part) >= Math.min(keys.rows(), tier.config().rangeRowsMin());
+    return buildsChunks
+        || OverlayScan.rowsIn(keys, part) >= Math.min(keys.rows(), tier.config().rangeRowsMin());
   }
 
   private void open(Chunk chunk, PackedKeys keys, boolean keyOrder) {
@@ -247,7 +258,8 @@ private final boolean buildsChunks;
   public boolean justifiesChunks(long allRows, int ranges) {
     ColumnarConfig config = tier.config();
     return config.diskBytesMax() > 0
-        && (buildsChunks || (allRows >= config.scanRowsMin() && allRows / ranges >= config.rangeRowsMin()));
+        && (buildsChunks
+            || (allRows >= config.scanRowsMin() && allRows / ranges >= config.rangeRowsMin()));
   }
 
   /**

@@ -68,6 +68,9 @@ public final class FlowController {
   /** Time at which all writes admitted so far will have drained at the allowed rate. */
   private long drainedAtNanos;
 
+  /** The same for the low-priority writes and their own rate limit. */
+  private long lowDrainedAtNanos;
+
   public FlowController(FlowLimits limits, TimeSource time, MeterRegistry meters) {
     this.memory = new StoreMemoryPool(limits.memoryBytesMax(), meters);
     reconfigure(limits);
@@ -96,7 +99,8 @@ public final class FlowController {
   }
 
   /** Changes the limits of a running store. */
-  public void reconfigure(FlowLimits changed) {
+  public synchronized void reconfigure(FlowLimits changed) {
+    lowDrainedAtNanos = Long.MIN_VALUE;
     limits = Objects.requireNonNull(changed, "changed");
     memory.reconfigure(changed.memoryBytesMax());
     Duration delay = changed.queueDelayMax();
@@ -169,11 +173,13 @@ public final class FlowController {
    * @param addsData false for a write that frees space or completes a transaction
    * @param queued number of writes already queued or running
    * @param priority a high-priority write bypasses queueing and throttling, but is still rejected
-   *     if the engine is overloaded or the disk is nearly full
+   *     if the engine is overloaded or the disk is nearly full. A low-priority write can use only
+   *     half of the queue and of the throttling delay, and has its own rate limit
    */
   public Admission admit(long bytes, boolean addsData, long queued, Priority priority) {
     boolean urgent = priority == Priority.HIGH;
-    if (queued > queuedMax && !urgent) {
+    boolean low = priority == Priority.LOW;
+    if (queued > (low ? queuedMax / 2 : queuedMax) && !urgent) {
       rejected.increment();
       if (!queueRejected) {
         queueRejected = true;
@@ -195,19 +201,37 @@ public final class FlowController {
       return Admission.Busy.of(
           BusyCause.ENGINE_BEHIND, "the storage engine is overloaded: " + cause, BACKOFF_MAX);
     }
-    return now == 0 || urgent ? Admission.NOW : paced(bytes);
+    return (now == 0 && !low) || urgent ? Admission.NOW : paced(bytes, low);
   }
 
-  private synchronized Admission paced(long bytes) {
+  private synchronized Admission paced(long bytes, boolean low) {
     long now = time.nanos();
-    long turn = Math.max(now, drainedAtNanos);
-    Duration delay = Duration.ofNanos(turn - now);
+    boolean throttled = severity > 0;
+    long turn = throttled ? Math.max(now, drainedAtNanos) : now;
+    if (turn - now > limits.delayMax().toNanos() / (low ? 2 : 1)) {
+      rejected.increment();
+      return Admission.Busy.of(
+          BusyCause.ENGINE_BEHIND,
+          "the storage engine is overloaded: " + cause,
+          bounded(Duration.ofNanos(turn - now)));
+    }
+    Duration delay = Duration.ofNanos((low ? Math.max(turn, lowDrainedAtNanos) : turn) - now);
     if (delay.compareTo(limits.delayMax()) > 0) {
       rejected.increment();
       return Admission.Busy.of(
-          BusyCause.ENGINE_BEHIND, "the storage engine is overloaded: " + cause, bounded(delay));
+          BusyCause.BUDGET_IN_USE,
+          "low-priority writes have reached background.write-bytes-per-sec",
+          bounded(delay));
     }
-    drainedAtNanos = turn + (long) (bytes / allowedPerSecond * SECOND_NANOS);
+    if (throttled) {
+      drainedAtNanos = turn + (long) (bytes / allowedPerSecond * SECOND_NANOS);
+    }
+    if (low && limits.lowPriorityBytesPerSecondMax() > 0) {
+      lowDrainedAtNanos =
+          now
+              + delay.toNanos()
+              + (long) (bytes * SECOND_NANOS / limits.lowPriorityBytesPerSecondMax());
+    }
     if (delay.isZero()) {
       return Admission.NOW;
     }

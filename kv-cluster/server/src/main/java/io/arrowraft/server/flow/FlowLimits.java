@@ -18,6 +18,7 @@ import java.util.Objects;
  *     writes at 6
  * @param pendingCompactionBytes bytes that compaction has yet to rewrite
  * @param throttledBytesPerSecondMin minimum write rate while throttled
+ * @param lowPriorityBytesPerSecondMax rate limit for low-priority writes; 0 for none
  * @param delayMax maximum throttling delay; a write that would wait longer is rejected
  * @param queueDelayMax target queueing delay. While write latency exceeds half of this, the queue
  *     is limited to the number of writes that complete within it
@@ -32,6 +33,7 @@ public record FlowLimits(
     Bounds fullBuffers,
     Bounds pendingCompactionBytes,
     long throttledBytesPerSecondMin,
+    long lowPriorityBytesPerSecondMax,
     Duration delayMax,
     Duration queueDelayMax,
     int queuedWritesMin,
@@ -125,6 +127,7 @@ public record FlowLimits(
             settings.get(StorageSettings.COMPACTION_BYTES_SOFT),
             settings.get(StorageSettings.COMPACTION_BYTES_HARD)),
         1L << 20,
+        settings.get(StorageSettings.BACKGROUND_WRITE_RATE),
         Duration.ofMillis(100),
         settings.get(StorageSettings.QUEUE_DELAY),
         256,

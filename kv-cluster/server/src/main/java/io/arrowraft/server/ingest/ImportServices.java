@@ -129,7 +129,7 @@ public final class ImportServices {
     this.rewrites = admission.rewrites();
     this.grants = admission.grants();
     this.timers = timers;
-    this.workers = environment.loops().newPool("import", config.threads(), TASKS_MAX);
+    this.workers = environment.loops().newBackgroundPool("import", config.threads(), TASKS_MAX);
     this.staged = new StagedFiles(engine, config, environment.time());
     this.ingestion = new Ingestion(regions, staged, replicas);
     this.copies =

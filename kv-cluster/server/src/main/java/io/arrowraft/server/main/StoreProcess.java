@@ -16,6 +16,7 @@ import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.rpc.RpcServer;
+import io.arrowraft.runtime.threads.BackgroundThreads;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.runtime.threads.SystemRandom;
@@ -202,7 +203,14 @@ public final class StoreProcess implements AutoCloseable {
     IoThreads ioThreads = opened.add(IoThreads.start(name, transport));
     client = opened.add(new GrpcRpcClient(ioThreads, transport));
     ThreadLoopFactory loops =
-        opened.add(new ThreadLoopFactory(name, faults, ioThreads.onlyThread()));
+        opened.add(
+            new ThreadLoopFactory(
+                name,
+                faults,
+                ioThreads.onlyThread(),
+                new BackgroundThreads(
+                    settings.get(ThreadSettings.BACKGROUND_NICE),
+                    settings.get(ThreadSettings.BACKGROUND_CORES))));
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, telemetry.meters());
     opened.add(LockCompaction.start(data, config.disk().locks(), loops.newLoop("lock-compaction")));

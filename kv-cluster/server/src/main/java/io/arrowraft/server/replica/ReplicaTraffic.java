@@ -14,6 +14,7 @@ public final class ReplicaTraffic {
   private long bytesSinceScan;
   private long keysSinceScan;
   private int hotRounds;
+  private int busyRounds;
 
   /** Returns the request counters, which any thread may update. */
   public RegionLoad load() {
@@ -81,5 +82,14 @@ public final class ReplicaTraffic {
 
   public void hotRounds(int rounds) {
     hotRounds = rounds;
+  }
+
+  /** Returns the number of consecutive load checks in which the region was shared and busy. */
+  public int busyRounds() {
+    return busyRounds;
+  }
+
+  public void busyRounds(int rounds) {
+    busyRounds = rounds;
   }
 }

@@ -157,6 +157,7 @@ public final class StoreServices implements AutoCloseable {
                 responder,
                 reads,
                 commands,
+                sync,
                 scanBuffers(config),
                 largeScans,
                 time,
@@ -198,7 +199,7 @@ public final class StoreServices implements AutoCloseable {
             served.chunks(),
             served.streams(),
             served.handover(),
-            environment.loops().newPool("columnar", 1, 2),
+            environment.loops().newBackgroundPool("columnar", 1, 2),
             timers,
             environment.time(),
             () -> flow.noSpace().isEmpty() && flow.severity() < 1,
@@ -208,7 +209,9 @@ public final class StoreServices implements AutoCloseable {
   private CoprocessorEndpoint coprocessor(
       Environment environment, Served served, CoprocessorConfig config, EventLoop timers) {
     WorkerPool workers =
-        environment.loops().newPool("coprocessor", config.threads(), config.requestsMax());
+        environment
+            .loops()
+            .newBackgroundPool("coprocessor", config.threads(), config.requestsMax());
     return new CoprocessorEndpoint(
         new CoprocessorEndpoint.Wiring(
             served.regions(),

@@ -33,6 +33,7 @@ import io.arrowraft.server.txn.ReplicaReads;
 import io.arrowraft.server.txn.ResponseTooLargeException;
 import io.arrowraft.server.txn.ScanBuffers;
 import io.arrowraft.server.txn.SnapshotReads;
+import io.arrowraft.server.txn.TimestampSync;
 import io.arrowraft.server.txn.TxnCommands;
 import io.arrowraft.server.txn.TxnReads;
 import io.arrowraft.storage.mvcc.GetResult;
@@ -57,6 +58,7 @@ final class TxnReadRequests {
   private final RequestResponder responder;
   private final SnapshotReads reads;
   private final MemoryLocks memoryLocks;
+  private final TimestampSync sync;
   private final PessimisticLockTable lockTable;
   private final ScanBuffers buffers;
   private final LargeScans largeScans;
@@ -68,6 +70,7 @@ final class TxnReadRequests {
       RequestResponder responder,
       SnapshotReads reads,
       TxnCommands commands,
+      TimestampSync sync,
       ScanBuffers buffers,
       LargeScans largeScans,
       TimeSource time,
@@ -77,6 +80,7 @@ final class TxnReadRequests {
     this.reads = reads;
     this.memoryLocks = commands.memoryLocks();
     this.lockTable = commands.lockTable();
+    this.sync = sync;
     this.buffers = buffers;
     this.largeScans = largeScans;
     this.time = time;
@@ -105,11 +109,18 @@ final class TxnReadRequests {
               call,
               /* rows= */ 1,
               () -> ReplicaReads.describeKeys(List.of(key), view),
-              snapshot -> response(TxnReads.get(snapshot, key, view), request.getNeedCommitTs()));
+              snapshot -> {
+                GetResponse.Builder response =
+                    response(TxnReads.get(snapshot, key, view), request.getNeedCommitTs());
+                if (request.getNeedMaxTs() && !region.replicaRead()) {
+                  response.setMaxTs(sync.maxTimestamp(snapshot));
+                }
+                return response.build();
+              });
         });
   }
 
-  private static GetResponse response(TxnReads.Read<GetResult> read, boolean needCommitTs) {
+  private static GetResponse.Builder response(TxnReads.Read<GetResult> read, boolean needCommitTs) {
     GetResponse.Builder response = GetResponse.newBuilder().setExecDetailsV2(cost(read.cost()));
     GetResult result = read.result();
     if (result instanceof GetResult.Found found) {
@@ -122,7 +133,7 @@ final class TxnReadRequests {
     } else {
       response.setNotFound(true);
     }
-    return response.build();
+    return response;
   }
 
   CompletionStage<BatchGetResponse> batchGet(BatchGetRequest request, RpcCall call) {

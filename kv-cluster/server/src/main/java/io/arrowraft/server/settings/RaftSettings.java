@@ -156,6 +156,12 @@ public final class RaftSettings {
               "Read or write request rate at which a region is split, if it is sustained for 10"
                   + " seconds. 0 disables load-based splits.");
 
+  public static final Setting<Integer> SPLIT_TABLE_QPS =
+      Setting.integer("split.table-qps-threshold", 100)
+          .unit("requests per second")
+          .description(
+              "Request rate at which a table that shares a region gets its own, if the rate is sustained for 20 seconds. 0 disables these splits.");
+
   public static final Setting<Long> SPLIT_BYTE_RATE =
       Setting.size("split.byte-threshold", "30MiB")
           .range("1KiB", "1TiB")

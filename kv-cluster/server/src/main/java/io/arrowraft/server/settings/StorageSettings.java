@@ -161,6 +161,13 @@ public final class StorageSettings {
               "Target queueing delay for writes. Under overload, the store queues only as many"
                   + " writes as it can execute in this time.");
 
+  public static final Setting<Long> BACKGROUND_WRITE_RATE =
+      Setting.size("background.write-bytes-per-sec", "0")
+          .range("0", "1TiB")
+          .online()
+          .description(
+              "Rate limit, per second, for the low-priority writes that a store leads, such as those of Spark and bulk loads. 0 means no limit.");
+
   public static final Setting<Duration> GC_POLL_INTERVAL =
       Setting.duration("gc.poll-interval", "10s")
           .range("100ms", "24h")

@@ -28,6 +28,7 @@ public final class StoreSettings {
           .defaults(MachineResources.REFERENCE)
           .with(SettingSource.LOCAL_CLUSTER, ThreadSettings.RAFT_THREADS, 2)
           .with(SettingSource.LOCAL_CLUSTER, ThreadSettings.APPLY_THREADS, 2)
+          .with(SettingSource.LOCAL_CLUSTER, ThreadSettings.BACKGROUND_NICE, 0)
           .with(SettingSource.LOCAL_CLUSTER, StorageSettings.RESERVE_SPACE, 0L)
           .with(SettingSource.LOCAL_CLUSTER, ServerSettings.ADDRESS, "127.0.0.1:0")
           .with(SettingSource.LOCAL_CLUSTER, ServerSettings.STATUS_ADDRESS, "");

@@ -42,6 +42,20 @@ public final class ThreadSettings {
               "Maximum number of running and queued coprocessor plans. Further plans receive"
                   + " ServerIsBusy.");
 
+  public static final Setting<Integer> BACKGROUND_NICE =
+      Setting.integer("background.nice", 5)
+          .unit("nice levels")
+          .range(0, 19)
+          .description(
+              "Nice value, on Linux, of the threads that run coprocessor plans, chunk builds, imports and backups. 0 gives them the priority of transactions.");
+
+  public static final Setting<Double> BACKGROUND_CORES =
+      Setting.number("background.cpu-limit", 0.0)
+          .unit("cores")
+          .range(0, THREADS_MAX)
+          .description(
+              "Average CPU time that coprocessor plans, chunk builds, imports and backups may use together. 0 means no limit.");
+
   public static final Setting<Integer> WRITE_THREADS =
       threads("storage.scheduler-worker-pool-size", 4, 2, 8)
           .description(

@@ -10,12 +10,18 @@ import java.time.Duration;
  *
  * @param requestsPerSecond read or write request rate at which a region is hot; 0 disables
  *     load-based splits
+ * @param tableRequestsPerSecond request rate at which a table gets its own region, after twice the
+ *     sustained period; 0 disables these splits
  * @param bytesPerSecond read or write throughput at which a region is hot
  * @param sustained how long a region must stay hot before it is split
  * @param interval how often the load is measured
  */
 public record LoadSplitConfig(
-    long requestsPerSecond, long bytesPerSecond, Duration sustained, Duration interval) {
+    long requestsPerSecond,
+    long tableRequestsPerSecond,
+    long bytesPerSecond,
+    Duration sustained,
+    Duration interval) {
   public LoadSplitConfig {
     if (requestsPerSecond < 0 || bytesPerSecond < 1) {
       throw new IllegalArgumentException(
@@ -42,6 +48,7 @@ public record LoadSplitConfig(
   public static LoadSplitConfig from(Configuration settings) {
     return new LoadSplitConfig(
         settings.get(RaftSettings.SPLIT_QPS),
+        settings.get(RaftSettings.SPLIT_TABLE_QPS),
         settings.get(RaftSettings.SPLIT_BYTE_RATE),
         Duration.ofSeconds(10),
         Duration.ofSeconds(1));
@@ -49,6 +56,10 @@ public record LoadSplitConfig(
 
   boolean isOn() {
     return requestsPerSecond > 0;
+  }
+
+  boolean isBusy(double requests) {
+    return tableRequestsPerSecond > 0 && requests >= tableRequestsPerSecond;
   }
 
   boolean isHot(double requests, double bytes) {

@@ -8,6 +8,7 @@ import io.arrowraft.proto.kvrpcpb.Op;
 import io.arrowraft.storage.mvcc.Lock;
 import io.arrowraft.storage.mvcc.LockType;
 import io.arrowraft.storage.mvcc.LockedKey;
+import java.util.UUID;
 
 /** Converts locks to protocol messages. */
 public final class LockInfos {
@@ -27,8 +28,16 @@ public final class LockInfos {
             .setLockForUpdateTs(lock.forUpdateTs())
             .setUseAsyncCommit(lock.asyncCommit())
             .setMinCommitTs(lock.minCommitTs());
+    if (!lock.owner().isEmpty()) {
+      info.setOwnerHash(hash(lock.owner()));
+    }
     lock.secondaries().forEach(key -> info.addSecondaries(wrap(key)));
     return info.build();
+  }
+
+  /** Returns a positive number. */
+  private static long hash(Bytes owner) {
+    return UUID.nameUUIDFromBytes(owner.unsafeArray()).getLeastSignificantBits() >>> 1;
   }
 
   private static ByteString wrap(Bytes bytes) {

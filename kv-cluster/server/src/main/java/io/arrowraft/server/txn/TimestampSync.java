@@ -4,6 +4,7 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.region.BusyCause;
 import io.arrowraft.server.region.RegionErrors;
+import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
 import java.util.Optional;
@@ -16,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Synchronises the maximum read timestamp after a leader change or a merge. A newly fetched
  * timestamp is greater than that of every read served by earlier leaders (rule 36). This is done
- * lazily, on the first prewrite. Every fetched timestamp is also sealed, which sets the commit
- * floor of later locks (rule 32). Thread-safe.
+ * lazily, on the first request that needs it. Every fetched timestamp is also sealed, which sets
+ * the commit floor of later locks (rule 32). Thread-safe.
  */
 public final class TimestampSync {
   private static final Logger LOG = LoggerFactory.getLogger(TimestampSync.class);
@@ -71,6 +72,20 @@ public final class TimestampSync {
               }
               return null;
             });
+  }
+
+  /**
+   * Returns an upper bound on the timestamps of the reads that preceded a leader's snapshot, under
+   * any leader. If none is known yet, starts the sync and returns 0.
+   */
+  public long maxTimestamp(RegionSnapshot snapshot) {
+    long regionId = snapshot.region().getId();
+    if (memoryLocks.isSynced(
+        regionId, snapshot.term(), snapshot.region().getRegionEpoch().getVersion())) {
+      return memoryLocks.maxTimestamp();
+    }
+    ensure(regionId);
+    return 0;
   }
 
   /**

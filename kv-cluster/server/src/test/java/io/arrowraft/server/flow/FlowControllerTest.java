@@ -65,6 +65,34 @@ class FlowControllerTest {
   }
 
   @Test
+  void rateLimitDelaysAndThenRejectsOnlyLowPriorityData() {
+    flow.reconfigure(FlowLimits.defaults().withLowPriorityBytesPerSecondMax(1_000_000));
+
+    assertThat(flow.admit(80_000, true, 1, Priority.LOW)).isEqualTo(Admission.NOW);
+    assertThat(flow.admit(80_000, true, 1, Priority.LOW))
+        .isEqualTo(new Admission.Later(Duration.ofMillis(80)));
+    assertThat(flow.admit(80_000, true, 1, Priority.LOW)).isInstanceOf(Admission.Busy.class);
+    assertThat(flow.admit(80_000, false, 1, Priority.LOW)).isEqualTo(Admission.NOW);
+    assertThat(flow.admit(80_000, true, 1, Priority.NORMAL)).isEqualTo(Admission.NOW);
+
+    flow.reconfigure(FlowLimits.defaults());
+    assertThat(flow.admit(80_000, true, 1, Priority.LOW)).isEqualTo(Admission.NOW);
+  }
+
+  @Test
+  void rejectsLowPriorityWritesFirstWhenQueueOrEngineIsBehind() {
+    finish(1_000, Duration.ofMillis(300));
+    observe(SOME);
+
+    assertThat(flow.admit(1, false, flow.queuedMax(), Priority.LOW))
+        .isInstanceOf(Admission.Busy.class);
+    assertThat(flow.admit(80_000, true, flow.queuedMax(), Priority.NORMAL))
+        .isEqualTo(Admission.NOW);
+    assertThat(flow.admit(1, true, 1, Priority.LOW)).isInstanceOf(Admission.Busy.class);
+    assertThat(flow.admit(1, true, 1, Priority.NORMAL)).isInstanceOf(Admission.Later.class);
+  }
+
+  @Test
   void rejectsWritesWhenEngineIsStalled() {
     observe(new EnginePressure(0, 0, 0, true));
 

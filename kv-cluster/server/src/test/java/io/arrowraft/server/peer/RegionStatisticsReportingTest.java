@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class RegionStatisticsReportingTest {
   private static final LoadSplitConfig BUSY =
-      new LoadSplitConfig(40, 1L << 40, Duration.ofSeconds(3), Duration.ofSeconds(1));
+      new LoadSplitConfig(40, 0, 1L << 40, Duration.ofSeconds(3), Duration.ofSeconds(1));
 
   @Test
   void splitsRegionThatExceedsKeyCountThreshold() {
@@ -82,10 +82,10 @@ class RegionStatisticsReportingTest {
   @Test
   void rejectsInvalidSplitSettings() {
     assertThatThrownBy(
-            () -> new LoadSplitConfig(-1, 1, Duration.ofSeconds(1), Duration.ofSeconds(1)))
+            () -> new LoadSplitConfig(-1, 0, 1, Duration.ofSeconds(1), Duration.ofSeconds(1)))
         .hasMessageContaining("requestsPerSecond=-1");
     assertThatThrownBy(
-            () -> new LoadSplitConfig(1, 1, Duration.ofSeconds(1), Duration.ofSeconds(2)))
+            () -> new LoadSplitConfig(1, 0, 1, Duration.ofSeconds(1), Duration.ofSeconds(2)))
         .hasMessageContaining("interval <= sustained");
     assertThatThrownBy(() -> RegionConfig.defaults().withSplits(1, 1, LoadSplitConfig.defaults()))
         .hasMessageContaining("splitKeys must be at least 2, but is 1");

@@ -3,6 +3,7 @@ package io.arrowraft.storage.rocks;
 import io.arrowraft.storage.engine.ColumnFamily;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -14,6 +15,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.HistogramType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.Statistics;
@@ -66,7 +68,8 @@ final class RocksConfiguration implements AutoCloseable {
 
   RocksConfiguration(List<ColumnFamily> families, RocksOptions options, RocksMemory memory) {
     this.families = families;
-    statistics = own(new Statistics());
+    // Only the counters are exported, and each histogram would read the clock.
+    statistics = own(new Statistics(EnumSet.allOf(HistogramType.class)));
     statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
     database =
         own(

@@ -438,6 +438,11 @@ public final class RocksEngine implements Engine {
    * handle open.
    */
   byte[] read(ColumnFamily family, ReadOptions options, byte[] key) {
+    // RocksJava's get throws and catches a C++ exception for a missing key, which costs more than
+    // the lookup itself, and most keys have no lock.
+    if (family == ColumnFamily.LOCK && !db.keyMayExist(handle(family), options, key, null)) {
+      return null;
+    }
     try {
       return db.get(handle(family), options, key);
     } catch (RocksDBException e) {

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.RocksDBException;
 
 class RocksEngineTest extends EngineContract {
   private static RocksMemory memory;
@@ -80,6 +82,23 @@ class RocksEngineTest extends EngineContract {
             EngineException.class, e -> assertThat(e.kind()).isEqualTo(EngineException.Kind.IN_USE))
         .hasMessageContaining("Data directory " + directory.resolve("engine0"))
         .hasMessageContaining("is in use by another process");
+  }
+
+  @Test
+  void findsLockInFileThatIsNotCached() throws RocksDBException {
+    Path path = directory.resolve("locks");
+    try (RocksEngine first = open(path, RocksOptions.dataDefaults());
+        CompactRangeOptions all = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
+      first.write(new WriteBatch().put(LOCK, bytes("a"), bytes("1")), true);
+      first.compact(LOCK, all);
+    }
+    try (RocksMemory empty = new RocksMemory(32 << 20, 8 << 20);
+        RocksEngine cold =
+            RocksEngine.open(
+                path, ColumnFamily.dataFamilies(), RocksOptions.dataDefaults(), empty)) {
+      assertThat(cold.get(LOCK, bytes("a"))).isEqualTo(bytes("1"));
+      assertThat(cold.get(LOCK, bytes("b"))).isNull();
+    }
   }
 
   @Test

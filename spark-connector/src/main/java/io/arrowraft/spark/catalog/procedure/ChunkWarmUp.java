@@ -30,7 +30,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Builds a table's column chunks on the replicas that queries read. It counts the rows of each
  * region with a scan of the columns, which starts the build, and repeats the scan until it lacks no
- * chunks. Going through the read path gives it the routing, retries and grants of a query. The plan asks for the build explicitly, because locks can divide a scan into requests that are each too short to start one.
+ * chunks. Going through the read path gives it the routing, retries and grants of a query. The plan
+ * requests the build explicitly, because locks can divide a scan into requests that are each too
+ * short to start one.
  */
 final class ChunkWarmUp {
   static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(10);
@@ -68,10 +70,11 @@ final class ChunkWarmUp {
     this.plan =
         PlanCodec.encode(
             PlanRequest.of(
-                Plan.of(new TableScan(table.tableId(), scanned, false))
-                    .then(
-                        new PlanStep.PartialAggregation(
-                            List.of(), List.of(AggregateCall.countAll())))).withBuildsChunks(true));
+                    Plan.of(new TableScan(table.tableId(), scanned, false))
+                        .then(
+                            new PlanStep.PartialAggregation(
+                                List.of(), List.of(AggregateCall.countAll()))))
+                .withBuildsChunks(true));
   }
 
   private Column column(String name) {

@@ -106,6 +106,15 @@ public final class SqlSettings {
 
   // Execution.
 
+  public static final Setting<Integer> CLIENT_SHARDS =
+      Setting.integer(
+              "sql.client-shards",
+              "a third of the processors, at least 1",
+              values -> Math.max(1, values.machine().processors() / 3))
+          .range(1, 256)
+          .description(
+              "Number of event loops, each with its own connections to the stores, among which the sessions are divided.");
+
   public static final Setting<Integer> COMPILED_PLANS_MAX =
       Setting.integer("sql.max-compiled-plans", 512)
           .range(1, 1_000_000)

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.internal.SQLConf;
@@ -76,7 +75,18 @@ public final class LocalExecutor {
   /** Starts a query. A locking read holds all its locks when this returns. */
   public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
     Pool pool = pool(plan, context);
-    return new Result(borrow(plan, pool), pool.conf, pool).start(parameters, context);
+    return new Execution(borrow(plan, pool), pool.conf, pool, parameters, context).start();
+  }
+
+  /**
+   * Prepares a query, or returns empty if this executor cannot run it. The caller must close it.
+   */
+  public Optional<Execution> prepare(
+      QueryPlan plan, Object[] parameters, StatementContext context) {
+    Pool pool = pool(plan, context);
+    return pool.idle.isEmpty() && unsupported(plan, context).isPresent()
+        ? Optional.empty()
+        : Optional.of(new Execution(borrow(plan, pool), pool.conf, pool, parameters, context));
   }
 
   /**
@@ -85,7 +95,7 @@ public final class LocalExecutor {
   public RowStream execute(
       LogicalPlan plan, ExternalLeaves leaves, Object[] parameters, StatementContext context) {
     SQLConf conf = settings(context);
-    return new Result(compile(plan, conf, leaves), conf, null).start(parameters, context);
+    return new Execution(compile(plan, conf, leaves), conf, null, parameters, context).start();
   }
 
   /** Returns why this executor cannot run a plan, or empty if it can. */
@@ -114,59 +124,27 @@ public final class LocalExecutor {
     }
   }
 
-  /**
-   * Estimates how many rows {@link #execute} would read. This needs no request for complete keys,
-   * short ranges of an integer key, scans that stop at a limit, and plans that read few rows in the
-   * last ten seconds. For other scans, the stores count up to a few thousand keys.
-   */
-  public long estimateRowsRead(QueryPlan plan, Object[] parameters, StatementContext context) {
-    Pool pool = pool(plan, context);
-    long recent = pool.rowsRead;
-    boolean trusted =
-        recent <= TRUSTED_ROWS_MAX && context.startMicros() - pool.observedMicros < TRUSTED_MICROS;
-    return inspect(
-        plan,
-        parameters,
-        context,
-        tree -> {
-          tree.run().assumeRangeRows(trusted ? recent : -1);
-          return (long) tree.estimateRowsRead();
-        });
-  }
-
   /** Returns the operator tree as indented lines. It locks nothing. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
-    return inspect(plan, parameters, context, OperatorTree::explain);
+    Pool pool = pool(plan, context);
+    OperatorTree tree = borrow(plan, pool);
+    List<String> lines = explain(tree, pool.conf, parameters, context);
+    pool.idle.offer(tree);
+    return lines;
   }
 
   /** Same as {@link #explain(QueryPlan, Object[], StatementContext)}, with external leaves. */
   public List<String> explain(
       LogicalPlan plan, ExternalLeaves leaves, Object[] parameters, StatementContext context) {
     SQLConf conf = settings(context);
-    return inspect(compile(plan, conf, leaves), conf, parameters, context, OperatorTree::explain);
+    return explain(compile(plan, conf, leaves), conf, parameters, context);
   }
 
-  private <T> T inspect(
-      QueryPlan plan,
-      Object[] parameters,
-      StatementContext context,
-      Function<OperatorTree, T> inspection) {
-    Pool pool = pool(plan, context);
-    OperatorTree tree = borrow(plan, pool);
-    T result = inspect(tree, pool.conf, parameters, context, inspection);
-    pool.idle.offer(tree);
-    return result;
-  }
-
-  private static <T> T inspect(
-      OperatorTree tree,
-      SQLConf conf,
-      Object[] parameters,
-      StatementContext context,
-      Function<OperatorTree, T> inspection) {
+  private static List<String> explain(
+      OperatorTree tree, SQLConf conf, Object[] parameters, StatementContext context) {
     tree.run().begin(parameters, context, false);
     try {
-      return SQLConf.withExistingConf(conf, () -> inspection.apply(tree));
+      return SQLConf.withExistingConf(conf, tree::explain);
     } finally {
       tree.run().end();
     }
@@ -192,7 +170,7 @@ public final class LocalExecutor {
   }
 
   /** One execution. It returns its tree to the pool when it completes or is closed. */
-  private final class Result implements RowStream {
+  public final class Execution implements RowStream {
     private final SQLConf conf;
     private final Pool pool;
     private OperatorTree tree;
@@ -201,14 +179,35 @@ public final class LocalExecutor {
     /**
      * @param pool null if the tree is not reused
      */
-    Result(OperatorTree tree, SQLConf conf, Pool pool) {
+    private Execution(
+        OperatorTree tree, SQLConf conf, Pool pool, Object[] parameters, StatementContext context) {
       this.tree = tree;
       this.conf = conf;
       this.pool = pool;
+      tree.begin(parameters, context);
     }
 
-    RowStream start(Object[] parameters, StatementContext context) {
-      tree.begin(parameters, context);
+    /**
+     * Estimates how many rows a prepared query will read. This needs no request for complete keys,
+     * short ranges of an integer key, scans that stop at a limit, and plans that read few rows in
+     * the last ten seconds. For other scans, the stores count up to a few thousand keys.
+     */
+    public long estimateRowsRead() {
+      long recent = pool.rowsRead;
+      boolean trusted =
+          recent <= TRUSTED_ROWS_MAX
+              && tree.run().context().startMicros() - pool.observedMicros < TRUSTED_MICROS;
+      tree.run().assumeRangeRows(trusted ? recent : -1);
+      try {
+        return SQLConf.withExistingConf(conf, () -> (long) tree.estimateRowsRead());
+      } catch (RuntimeException | Error failure) {
+        close();
+        throw failure;
+      }
+    }
+
+    /** Starts the query. A locking read holds all its locks when this returns. */
+    public RowStream start() {
       try {
         LocalCursor rows = SQLConf.withExistingConf(conf, tree::open);
         step = rows::next;

@@ -1,17 +1,27 @@
 package io.arrowraft.sql.plan;
 
+import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.limit.ValueSizes;
 import io.arrowraft.sql.plan.Relations.Requirement;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.StatementTemplate;
+import io.arrowraft.table.TableSchema;
 import java.util.BitSet;
 import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Or;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
+import org.apache.spark.sql.catalyst.plans.logical.LocalLimit;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 
 /**
  * A plan with the conditions under which a session may execute it. Immutable.
  *
+ * @param onlyTable the table of a query that only filters and projects one scan; otherwise null
  * @param pinned the slots whose values are constants of this plan
  * @param parameterCopies how many copies of a parameter the plan may build without reserving memory
  * @param bytes an estimate of the heap that the plan retains
@@ -19,6 +29,7 @@ import java.util.List;
 record CachedPlan(
     PlannedStatement plan,
     List<StoredRelation> dependencies,
+    TableSchema onlyTable,
     List<Requirement> requirements,
     List<SessionValue> sessionValues,
     BitSet pinned,
@@ -28,7 +39,36 @@ record CachedPlan(
   /** Smaller parameters are not worth a reservation. */
   private static final long FREE_PARAMETER_BYTES = 256 << 10;
 
+  /** Returns the value of {@code onlyTable} for a plan. */
+  static TableSchema onlyTableOf(PlannedStatement plan, List<StoredRelation> dependencies) {
+    return plan instanceof QueryPlan query
+            && dependencies.size() == 1
+            && dependencies.get(0) instanceof StoredRelation.OfTable table
+            && isPlainScan(query.optimized())
+        ? table.schema()
+        : null;
+  }
+
+  private static boolean isPlainScan(LogicalPlan node) {
+    if (node instanceof DataSourceV2Relation relation) {
+      return relation.table() instanceof SqlTable table
+          && table.timestamp().isEmpty()
+          && table.lock().isEmpty();
+    }
+    // A disjunction can become a union of several scans.
+    return (node instanceof Project
+            || (node instanceof Filter filter
+                && !filter.condition().exists(part -> part instanceof Or))
+            || node instanceof GlobalLimit
+            || node instanceof LocalLimit)
+        && node.subqueries().isEmpty()
+        && isPlainScan(node.children().head());
+  }
+
   boolean isCurrent(StatementContext context) {
+    if (onlyTable != null && context.reads().assume(onlyTable)) {
+      return true;
+    }
     for (StoredRelation dependency : dependencies) {
       if (!dependency.isCurrent(context)) {
         return false;

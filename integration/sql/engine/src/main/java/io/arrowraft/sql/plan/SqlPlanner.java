@@ -186,6 +186,7 @@ public final class SqlPlanner {
         return new CachedPlan(
             plan,
             relations.dependencies(),
+            CachedPlan.onlyTableOf(plan, relations.dependencies()),
             relations.requirements(),
             parameters.sessionValues(),
             pinned,

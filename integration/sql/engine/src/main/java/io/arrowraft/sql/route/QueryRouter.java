@@ -50,7 +50,10 @@ public final class QueryRouter implements AutoCloseable {
     Supplier<RowStream> start =
         () ->
             switch (choice.route()) {
-              case LOCAL -> local.execute(plan, parameters, context);
+              case LOCAL ->
+                  choice.prepared() == null
+                      ? local.execute(plan, parameters, context)
+                      : choice.prepared().start();
               case COPROCESSOR -> choice.pushed();
               case SPARK -> spark.execute(plan, parameters, context);
             };
@@ -88,6 +91,9 @@ public final class QueryRouter implements AutoCloseable {
   /** Returns the lines of {@code EXPLAIN}: the route and its reason, then the operators. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
     RouteSelector.Choice choice = selector.choose(plan, parameters, context);
+    if (choice.prepared() != null) {
+      choice.prepared().close();
+    }
     List<String> lines = new ArrayList<>();
     lines.add("Route: " + choice.route().label() + " (" + choice.reason().get() + ")");
     lines.addAll(

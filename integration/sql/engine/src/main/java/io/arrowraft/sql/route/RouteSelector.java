@@ -31,9 +31,20 @@ final class RouteSelector {
    * @param reason for {@code EXPLAIN}; computed lazily, because short queries never need it
    * @param movable whether the query may restart on Spark
    * @param pushed the planned execution on the coprocessor route; otherwise null
+   * @param prepared the execution that produced the estimate for the local route, which the caller
+   *     must start or close; otherwise null
    */
   record Choice(
-      Route route, Supplier<String> reason, boolean movable, CoprocessorRoute.Execution pushed) {}
+      Route route,
+      Supplier<String> reason,
+      boolean movable,
+      CoprocessorRoute.Execution pushed,
+      LocalExecutor.Execution prepared) {
+    Choice(
+        Route route, Supplier<String> reason, boolean movable, CoprocessorRoute.Execution pushed) {
+      this(route, reason, movable, pushed, null);
+    }
+  }
 
   private final LocalExecutor local;
   private final CoprocessorRoute coprocessor;
@@ -65,13 +76,13 @@ final class RouteSelector {
     if (!forced.equals("auto")) {
       return forced(Route.valueOf(forced.toUpperCase(Locale.ROOT)), plan, parameters, context);
     }
-    long localRows =
-        local.unsupported(plan, context).isPresent()
-            ? Long.MAX_VALUE
-            : local.estimateRowsRead(plan, parameters, context);
-    if (localRows <= localRowsMax) {
-      return new Choice(Route.LOCAL, () -> "reads about " + rows(localRows), true, null);
+    Optional<LocalExecutor.Execution> prepared = local.prepare(plan, parameters, context);
+    long localRows = prepared.isEmpty() ? Long.MAX_VALUE : prepared.get().estimateRowsRead();
+    if (prepared.isPresent() && localRows <= localRowsMax) {
+      return new Choice(
+          Route.LOCAL, () -> "reads about " + rows(localRows), true, null, prepared.get());
     }
+    prepared.ifPresent(LocalExecutor.Execution::close);
     return analytical(coprocessor.plan(plan, parameters, context), localRows);
   }
 

@@ -53,7 +53,7 @@ public final class ClientSession implements SessionState {
     this.variables = new SessionVariables(engine.settings());
     this.transaction =
         new SessionTransaction(
-            engine.client(),
+            registry.clients().of(id),
             QueryTag.caller("sql", user.name(), "connection " + id),
             variables,
             registry.memory());

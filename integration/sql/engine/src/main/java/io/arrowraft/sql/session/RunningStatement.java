@@ -45,6 +45,7 @@ public final class RunningStatement implements StatementContext {
   private final boolean writing;
   private boolean standalone;
   private boolean detached;
+  private boolean optimistic;
   private QueryTag query;
 
   private volatile SqlException cancellation;
@@ -96,6 +97,15 @@ public final class RunningStatement implements StatementContext {
   /** Makes the statement read the latest data, outside the session's transaction. */
   public void detach() {
     detached = true;
+  }
+
+  /** Lets the first attempt take shortcuts that can fail, because the caller will retry it. */
+  public void beginOptimistically() {
+    optimistic = true;
+  }
+
+  boolean isOptimistic() {
+    return optimistic;
   }
 
   boolean isDetached() {
@@ -154,6 +164,15 @@ public final class RunningStatement implements StatementContext {
       before = session.transaction().isOpen() ? transaction.savepoint() : null;
     }
     return transaction;
+  }
+
+  @Override
+  public void skipInsertLocks() {
+    // The statement cannot time out while it waits for its commit.
+    if (optimistic && timeout.compareTo(engine().client().options().timeouts().operation()) > 0) {
+      transaction();
+      transaction.skipInsertLocks();
+    }
   }
 
   @Override
@@ -292,7 +311,7 @@ public final class RunningStatement implements StatementContext {
       reads.keep();
     } else if (!detached
         && !session.transaction().isOpen()
-        && (reads.currentSnapshot() != null || transaction != null)) {
+        && (reads.currentSnapshot() != null || reads.canReadLatest() || transaction != null)) {
       session.transaction().commit();
     }
     forgetAttempt();
@@ -342,6 +361,7 @@ public final class RunningStatement implements StatementContext {
   }
 
   private void forgetAttempt() {
+    optimistic = false;
     reads.reset();
     transaction = null;
     before = null;

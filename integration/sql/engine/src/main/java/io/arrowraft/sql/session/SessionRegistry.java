@@ -37,6 +37,7 @@ public final class SessionRegistry implements AutoCloseable {
 
   private final EngineContext engine;
   private final StatementMemoryPool memory;
+  private final ClientShards clients;
   private final SnapshotProtection snapshots;
   private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
   private final Cache<TableName, TableHandle> handles =
@@ -58,6 +59,8 @@ public final class SessionRegistry implements AutoCloseable {
   public SessionRegistry(EngineContext engine) {
     this.engine = engine;
     this.memory = new StatementMemoryPool(engine.settings());
+    this.clients =
+        new ClientShards(engine.client(), engine.settings().get(SqlSettings.CLIENT_SHARDS));
     this.snapshots = new SnapshotProtection(engine.client());
     Gauge.builder("arrowraft_sql_sessions", sessions, Map::size)
         .description("Open SQL sessions.")
@@ -70,6 +73,10 @@ public final class SessionRegistry implements AutoCloseable {
 
   EngineContext engine() {
     return engine;
+  }
+
+  ClientShards clients() {
+    return clients;
   }
 
   public StatementMemoryPool memory() {
@@ -165,5 +172,6 @@ public final class SessionRegistry implements AutoCloseable {
     sessions.values().forEach(ClientSession::kill);
     watchdog.execute(() -> snapshots.protect(Optional.empty()));
     watchdog.shutdown();
+    clients.close();
   }
 }

@@ -1,8 +1,12 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.client.error.ErrorCode;
+import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.kv.KvClient;
+import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.Savepoint;
 import io.arrowraft.kv.txn.TransactionalReader;
@@ -25,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 public final class SessionTransaction {
   private static final int SAVEPOINTS_MAX = 10_000;
 
-  private final AsyncClient client;
+  private final KvClient client;
   private final String caller;
   private final SessionVariables variables;
   private final StatementMemoryPool.Reservation memory;
@@ -55,7 +59,7 @@ public final class SessionTransaction {
   private Savepoint origin;
 
   SessionTransaction(
-      AsyncClient client, String caller, SessionVariables variables, StatementMemoryPool pool) {
+      KvClient client, String caller, SessionVariables variables, StatementMemoryPool pool) {
     this.caller = caller;
     this.memory = pool.new Reservation("The transaction");
     this.client = client;
@@ -129,6 +133,10 @@ public final class SessionTransaction {
     return open && snapshotPerStatement ? statement.await(started.latest()) : started;
   }
 
+  CompletableFuture<LatestValue> getLatest(Bytes key) {
+    return client.transactions().getLatest(key, caller);
+  }
+
   /** Returns the cluster's transaction for a statement that locks or writes. */
   PessimisticTransaction forWrite(RunningStatement statement) {
     beginImplicitly(statement);
@@ -141,7 +149,7 @@ public final class SessionTransaction {
 
   private PessimisticTransaction start(RunningStatement statement) {
     started = statement.await(client.transactions().beginPessimistic(caller));
-    started.enableOnePhaseCommit();
+    started.enableOneRoundCommit();
     if (!open && !statement.isStandalone()) {
       started.markAsSelfContained();
     }
@@ -183,6 +191,12 @@ public final class SessionTransaction {
       client.await(transaction.commit());
     } catch (OutcomeUnknownException unknown) {
       requireCommitted(transaction, unknown);
+    } catch (InvalidRequestException rejected) {
+      // An attempt with locks reports the row, or generates another key.
+      throw transaction.hasSkippedLocks() && rejected.code() == ErrorCode.KEY_EXISTS
+          ? new SqlException(
+              SqlError.DEADLOCK, "An inserted key exists. Retry the statement.", rejected)
+          : rejected;
     } finally {
       rollback();
     }

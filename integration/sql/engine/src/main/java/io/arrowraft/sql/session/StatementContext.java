@@ -39,6 +39,12 @@ public interface StatementContext {
   /** Returns the pessimistic transaction. Requires {@link SqlText#needsTransaction}. */
   WritableTransaction transaction();
 
+  /**
+   * Lets the statement's only write insert its rows without locks, if the statement can be retried
+   * with locks after a conflict or a duplicate key.
+   */
+  void skipInsertLocks();
+
   /** Returns a handle, which is cached, for the table with exactly this name. */
   TableHandle table(TableName name);
 

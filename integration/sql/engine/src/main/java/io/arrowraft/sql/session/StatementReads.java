@@ -1,11 +1,17 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.StatementReader;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.sql.catalog.StoredRelation;
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +35,9 @@ public final class StatementReads {
   /** The readers that {@link #at} gives to single tables. */
   private Map<TableName, TransactionalReader> pinned = Map.of();
 
+  /** The schema that {@link #assume} has accepted, until a snapshot confirms it; otherwise null. */
+  private TableSchema assumed;
+
   StatementReads(RunningStatement statement) {
     this.statement = statement;
   }
@@ -45,8 +54,46 @@ public final class StatementReads {
           statement.isDetached()
               ? statement.await(statement.engine().client().snapshot())
               : statement.session().transaction().reader(statement);
+      if (assumed != null) {
+        confirm(assumed);
+      }
     }
     return snapshot;
+  }
+
+  /**
+   * Accepts a leased schema without fetching a timestamp, if possible. The query must open one scan
+   * of that table, at its start, and read nothing else.
+   */
+  public boolean assume(TableSchema schema) {
+    assumed =
+        statement.isOptimistic()
+                && !statement.isWriting()
+                && snapshot == null
+                && statement.table(schema.tableName()).isLeased(schema)
+            ? schema
+            : null;
+    return assumed != null;
+  }
+
+  private void confirm(TableSchema schema) {
+    assumed = null;
+    if (!new StoredRelation.OfTable(schema).isCurrent(statement)) {
+      throw SqlError.DEADLOCK.exception(
+          "Table %s changed while the query was starting. Retry it.", schema.tableName());
+    }
+  }
+
+  /** Returns whether the statement can still avoid a timestamp. */
+  public boolean canReadLatest() {
+    return assumed != null;
+  }
+
+  /** Reads the only key of a query that {@link #canReadLatest}. */
+  public CompletableFuture<LatestValue> getLatest(Bytes key) {
+    return statement
+        .table(assumed.tableName())
+        .getLatest(assumed, () -> statement.session().transaction().getLatest(key));
   }
 
   /** Returns the snapshot, or null if the statement has none. Any thread may call it. */
@@ -161,5 +208,7 @@ public final class StatementReads {
     snapshot = null;
     forUpdate = null;
     recorded = null;
+
+    assumed = null;
   }
 }

@@ -6,6 +6,7 @@ import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.spark.shared.types.CatalystValues;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.WritePlan;
 import io.arrowraft.sql.plan.WritePlan.ColumnInput;
 import io.arrowraft.sql.plan.WritePlan.Insert;
 import io.arrowraft.sql.plan.WritePlan.Upsert;
@@ -18,6 +19,7 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.session.TableReads;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +33,8 @@ import org.apache.spark.sql.catalyst.InternalRow;
 final class InsertExecution {
   /** A streaming insert writes its rows when they occupy this much heap, if not sooner. */
   private static final long STREAMING_BUFFER_BYTES = 8L << 20;
+
+  private static final int UNLOCKED_ROWS_MAX = 16;
 
   private final QueryRouter queries;
   private final StatementContext context;
@@ -66,11 +70,23 @@ final class InsertExecution {
     context.reads().expire();
     Optional<TransactionalReader> source =
         ((Insert) statement.plan()).streaming() ? Optional.empty() : reads.first();
+    if (reads.first().isEmpty() && isWorthTryingWithoutLocks((Insert) statement.plan())) {
+      context.skipInsertLocks();
+    }
     if (inserter.flushIf(keys -> source.isEmpty() || isCurrent(source.get(), keys))) {
       return Optional.of(inserter.result());
     }
     context.release(bufferedBytes);
     return Optional.empty();
+  }
+
+  /** A second attempt must be cheap, and must not use up more generated values than MySQL would. */
+  private boolean isWorthTryingWithoutLocks(Insert plan) {
+    return plan.onDuplicate() == WritePlan.OnDuplicate.FAIL
+        && inserter.buffered() <= UNLOCKED_ROWS_MAX
+        && inserter.nextNumber() == inserter.buffered() + 1L
+        && table.constraints().stream().noneMatch(TableConstraint.ForeignKey.class::isInstance)
+        && (inserter.identity() < 0 || inserter.conflictsOnlyOnIdentity());
   }
 
   private boolean isCurrent(TransactionalReader source, List<Bytes> uniqueKeys) {

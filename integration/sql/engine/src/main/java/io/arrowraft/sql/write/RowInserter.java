@@ -12,6 +12,7 @@ import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
+import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,15 @@ final class RowInserter {
   /** Returns the position of the column whose generated values are reported, or -1. */
   int identity() {
     return identity;
+  }
+
+  /**
+   * Returns whether the identity column is the only unique key, and all rows or none generate it.
+   */
+  boolean conflictsOnlyOnIdentity() {
+    return table.primaryKeyColumns().equals(List.of(table.columns().get(identity)))
+        && table.indexes().stream().noneMatch(IndexSchema::unique)
+        && drafts.stream().map(draft -> draft[identity] == null).distinct().count() == 1;
   }
 
   int buffered() {

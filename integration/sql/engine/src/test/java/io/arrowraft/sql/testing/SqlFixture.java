@@ -55,6 +55,7 @@ public final class SqlFixture {
         .with(SqlSettings.PD_ENDPOINTS, List.of(CLUSTER.pdAddress()))
         .with(SqlSettings.HANDSHAKE_TIMEOUT, Duration.ofMinutes(1))
         .with(SqlSettings.PASSWORD_ITERATIONS, 1_000)
+        .with(SqlSettings.CLIENT_SHARDS, 2)
         .with(SqlSettings.MYSQL_PORT, 0)
         .with(SqlSettings.FLIGHT_PORT, 0);
   }

@@ -91,6 +91,30 @@ final class ConcurrentWritesIT extends WriteFixture {
   }
 
   @Test
+  void eachKeyIsInsertedOnceAndThenFoundByEverySession() throws Exception {
+    sql.run("CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE, n INT, KEY (n))");
+    AtomicInteger inserted = new AtomicInteger();
+    AtomicInteger attempts = new AtomicInteger();
+    concurrently(
+        ROUNDS,
+        (session, random) -> {
+          int id = attempts.getAndIncrement() / SESSIONS;
+          boolean explicit = random.nextInt(3) == 0;
+          session.run(explicit ? "BEGIN" : "COMMIT");
+          try {
+            session.run("INSERT INTO t VALUES (%d, %d, 0)".formatted(id, id));
+            inserted.incrementAndGet();
+          } catch (SqlException failure) {
+            assertThat(failure.error()).isEqualTo(SqlError.DUPLICATE_KEY);
+          }
+          session.run("COMMIT");
+          assertThat(session.rows("SELECT u FROM t WHERE id = " + id)).containsExactly("" + id);
+        });
+    assertThat(inserted).hasValue(ROUNDS);
+    assertRows("SELECT count(*) FROM t WHERE n = 0", "" + ROUNDS);
+  }
+
+  @Test
   void upsertsAndUpdatesLoseNoIncrement() throws Exception {
     sql.run("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, u INT UNIQUE, n INT)");
     AtomicInteger increments = new AtomicInteger();

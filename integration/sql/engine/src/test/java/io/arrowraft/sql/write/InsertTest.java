@@ -37,6 +37,22 @@ final class InsertTest extends WriteFixture {
   }
 
   @Test
+  void insertWithoutLocksRespectsTheLocksAndKeysOfOtherTransactions() {
+    sql.run(
+        "CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE)", "SET innodb_lock_wait_timeout = 1");
+    try (TestSession other = sql.another()) {
+      other.run("BEGIN", "INSERT INTO t VALUES (1, 1)");
+      assertThat(other.rows("SELECT * FROM t WHERE id = 2 FOR UPDATE")).isEmpty();
+
+      sql.fails(SqlError.LOCK_WAIT_TIMEOUT, "INSERT INTO t VALUES (2, 2)");
+      other.run("COMMIT");
+    }
+    assertThat(sql.fails(SqlError.DUPLICATE_KEY, "INSERT INTO t VALUES (3, 3), (4, 1)"))
+        .contains("'1'", "t.u");
+    assertRows("SELECT * FROM t", "1|1");
+  }
+
+  @Test
   void reportsTheFirstGeneratedKeyAndContinuesAfterExplicitOnes() {
     sql.run("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, a INT)");
     assertThat(

@@ -1,19 +1,19 @@
 package io.arrowraft.e2e.spark;
 
-import io.arrowraft.kv.txn.TaskWriteSet;
-import io.arrowraft.table.row.TableKeys;
-import io.arrowraft.catalog.row.TableHandle;
-import io.arrowraft.kv.txn.OptimisticTransaction;
-import io.arrowraft.keys.KeyRange;
-import io.arrowraft.kv.txn.DistributedTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.txn.DistributedTransaction;
+import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,7 +47,7 @@ class SparkCatalogIT extends ConcurrentCasesTestBase {
         dynamicTest("create an index with a procedure", this::createIndexByCall),
         dynamicTest("build column chunks with a procedure", this::warm),
         dynamicTest("build column chunks around a lock", this::warmAroundLock),
-dynamicTest("validates the property columnar", this::columnarProperty),
+        dynamicTest("validates the property columnar", this::columnarProperty),
         dynamicTest("restore a table with a procedure", this::restoreTable),
         dynamicTest("rejects a constraint that existing rows violate", this::violatedConstraint));
   }
@@ -82,22 +82,23 @@ dynamicTest("validates the property columnar", this::columnarProperty),
   }
 
   private void warmAroundLock() {
-sql("CREATE TABLE c.ddl.locked (id BIGINT PRIMARY KEY)");
-sql("INSERT INTO c.ddl.locked SELECT id * 2 FROM range(5000)");
-TableHandle table = client.await(client.tables().open("ddl.locked"));
-KeyRange keys = TableKeys.tableRange(table.schema().tableId());
-try (DistributedTransaction pending = client.await(client.beginDistributed(client.await(client.timestamp()), 1, List.of(keys)))) {
-pending.keepAlive();
-TaskWriteSet task = client.await(pending.writeSet(0, 1));
-OptimisticTransaction part = task.part();
-client.await(table.insertAll(part, List.of(table.row(5001L), table.row(9995L))));
-client.await(task.prewrite(part));
+    sql("CREATE TABLE c.ddl.locked (id BIGINT PRIMARY KEY)");
+    sql("INSERT INTO c.ddl.locked SELECT id * 2 FROM range(5000)");
+    TableHandle table = client.await(client.tables().open("ddl.locked"));
+    KeyRange keys = TableKeys.tableRange(table.schema().tableId());
+    try (DistributedTransaction pending =
+        client.await(client.beginDistributed(client.await(client.timestamp()), 1, List.of(keys)))) {
+      pending.keepAlive();
+      TaskWriteSet task = client.await(pending.writeSet(0, 1));
+      OptimisticTransaction part = task.part();
+      client.await(table.insertAll(part, List.of(table.row(5001L), table.row(9995L))));
+      client.await(task.prewrite(part));
 
-assertThat(texts("CALL c.system.warm('ddl.locked')").get(0)).endsWith(" 5000 5000");
-}
-}
+      assertThat(texts("CALL c.system.warm('ddl.locked')").get(0)).endsWith(" 5000 5000");
+    }
+  }
 
-private void assertSumOfChunks(String value, long expected) {
+  private void assertSumOfChunks(String value, long expected) {
     Dataset<Row> sum = spark().sql("SELECT sum(" + value + ") FROM c.ddl.warm");
     assertThat(sum.collectAsList().get(0).getLong(0)).isEqualTo(expected);
     BatchScanExec scan = SparkClusterTestBase.scansOf(sum).get(0);

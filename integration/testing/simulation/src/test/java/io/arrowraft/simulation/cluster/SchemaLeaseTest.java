@@ -10,6 +10,7 @@ import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.kv.txn.DistributedTransaction;
+import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.simulation.world.SimulatedWorld;
@@ -19,6 +20,7 @@ import io.arrowraft.table.TableSchema;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,8 +48,7 @@ class SchemaLeaseTest {
 
     assertThat(timeOf(addIndex())).isLessThan(NO_WAIT);
     assertThat(isIndexed(1)).isTrue();
-    assertThat(timeOf(owner.tables().alter().truncate(TABLE).thenCompose(SchemaJob::done)))
-        .isLessThan(NO_WAIT);
+    assertThat(timeOf(truncate())).isLessThan(NO_WAIT);
     await(table.autoCommit().insert(table.row(2L, 2L)));
     assertThat(isIndexed(2)).isTrue();
     assertThat(timeOf(recreate())).isLessThan(NO_WAIT);
@@ -149,6 +150,46 @@ class SchemaLeaseTest {
         await(owner.tables().alter().dropIndex(TABLE, "by_stock").thenCompose(SchemaJob::done));
       }
     }
+  }
+
+  @Test
+  void readWithoutTimestampDetectsChangeAfterClockJumpEndsItsLease() {
+    TableHandle table = await(other.tables().open(TABLE));
+    await(table.autoCommit().insert(table.row(1L, 1L)));
+    TableSchema old = table.schema();
+    Supplier<CompletableFuture<LatestValue>> read =
+        () -> other.transactions().getLatest(table.rowKey(1L), "");
+    assertThat(await(table.getLatest(old, read)).value()).isPresent();
+
+    for (SimulatedMachine member : cluster.placement()) {
+      world.network().cut(member.node(), cluster.clients().get(1).node());
+      member.node().skewWall(Duration.ofSeconds(5));
+    }
+    world.runFor(NO_WAIT);
+    await(truncate());
+
+    assertThat(table.isLeased(old)).as("by the reader's own clock").isTrue();
+    assertThat(await(table.getLatest(old, read)).isKnown()).isFalse();
+  }
+
+  @Test
+  void readWithoutTimestampEndsWithRevocationOrExpiryOfItsLease() {
+    TableHandle table = await(other.tables().open(TABLE));
+    Supplier<CompletableFuture<LatestValue>> read =
+        () -> other.transactions().getLatest(table.rowKey(1L), "");
+    await(table.autoCommit().insert(table.row(1L, 1L)));
+    TableSchema old = table.schema();
+    await(truncate());
+    assertThat(await(table.getLatest(old, read)).isKnown()).isFalse();
+
+    await(table.autoCommit().insert(table.row(1L, 2L)));
+    assertThat(await(table.getLatest(table.schema(), read)).value()).isPresent();
+    world.runFor(SchemaLease.LENGTH.plus(NO_WAIT));
+    assertThat(await(table.getLatest(table.schema(), read)).isKnown()).isFalse();
+  }
+
+  private CompletableFuture<Void> truncate() {
+    return owner.tables().alter().truncate(TABLE).thenCompose(SchemaJob::done);
   }
 
   private CompletableFuture<TableSchema> create() {

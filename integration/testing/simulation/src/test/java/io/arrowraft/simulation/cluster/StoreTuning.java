@@ -44,7 +44,11 @@ public record StoreTuning(
   /** Returns the thresholds for load-based splits. They vary with the split size. */
   LoadSplitConfig loadSplit() {
     return new LoadSplitConfig(
-        16 + splitBytes / 512, 1L << 20, Duration.ofSeconds(2), Duration.ofSeconds(1));
+        16 + splitBytes / 512,
+        8 + splitBytes / 1024,
+        1L << 20,
+        Duration.ofSeconds(2),
+        Duration.ofSeconds(1));
   }
 
   /**

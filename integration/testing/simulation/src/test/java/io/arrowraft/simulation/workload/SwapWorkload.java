@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 
 /**
  * Performs transactional compare-and-swap on single keys: a read followed by a write of a unique
- * value. Each key is a register whose history of transactions and snapshot reads must be
- * linearizable.
+ * value. Each key is a register whose history of transactions, snapshot reads and reads without a
+ * timestamp must be linearizable.
  */
 public final class SwapWorkload implements Workload {
   private final LongSupplier clock;
@@ -105,7 +105,7 @@ public final class SwapWorkload implements Workload {
     if (dice < 55) {
       Swap swap = new Swap(register);
       CompletableFuture<Void> done =
-          random.nextBoolean() ? optimistic(client, swap) : pessimistic(client, swap);
+          random.nextBoolean() ? optimistic(client, swap) : pessimistic(client, swap, dice < 20);
       return done.handle((none, failure) -> swap.ended(failure))
           .thenCompose(
               failure ->
@@ -114,7 +114,7 @@ public final class SwapWorkload implements Workload {
                       : CompletableFuture.failedFuture(Async.cause(failure)));
     }
     if (dice < 80) {
-      return read(client, register);
+      return dice < 68 ? readLatest(client, register) : read(client, register);
     }
     return dice < 88 ? lockAndRead(client, register) : readAll(client);
   }
@@ -142,6 +142,19 @@ public final class SwapWorkload implements Workload {
     return history.check().stream().map(each -> new Violation("swap", each.text())).toList();
   }
 
+  private CompletableFuture<Void> readLatest(AsyncClient client, int register) {
+    long invokedAt = clock.getAsLong();
+    return client
+        .transactions()
+        .getLatest(key(register), "")
+        .thenAccept(
+            read -> {
+              if (read.isKnown()) {
+                saw(register, invokedAt, text(read.value()));
+              }
+            });
+  }
+
   private static CompletableFuture<Void> optimistic(AsyncClient client, Swap swap) {
     Bytes key = key(swap.register);
     return client
@@ -160,21 +173,27 @@ public final class SwapWorkload implements Workload {
         .thenAccept(committed -> {});
   }
 
-  private static CompletableFuture<Void> pessimistic(AsyncClient client, Swap swap) {
+  private static CompletableFuture<Void> pessimistic(
+      AsyncClient client, Swap swap, boolean asInSql) {
     Bytes key = key(swap.register);
     return client
         .beginPessimistic()
         .thenCompose(
-            (PessimisticTransaction transaction) ->
-                transaction
-                    .getForUpdate(key)
-                    .thenCompose(
-                        found ->
-                            swap.matches(found)
-                                ? transaction.put(key, Bytes.ofUtf8(swap.written))
-                                : CompletableFuture.completedFuture(null))
-                    .thenCompose(written -> transaction.commit())
-                    .whenComplete((committed, failure) -> transaction.rollback()))
+            (PessimisticTransaction transaction) -> {
+              if (asInSql) {
+                transaction.enableOneRoundCommit();
+                transaction.markAsSelfContained();
+              }
+              return transaction
+                  .getForUpdate(key)
+                  .thenCompose(
+                      found ->
+                          swap.matches(found)
+                              ? transaction.put(key, Bytes.ofUtf8(swap.written))
+                              : CompletableFuture.completedFuture(null))
+                  .thenCompose(written -> transaction.commit())
+                  .whenComplete((committed, failure) -> transaction.rollback());
+            })
         .thenAccept(committed -> {});
   }
 

@@ -8,6 +8,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.keyvalue.ScanRange;
+import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.execute.runtime.BufferMemory;
@@ -74,9 +75,12 @@ public final class TableScanOperator extends LocalOperator {
   private final CatalystRowDecoder decoder;
   private final BufferMemory memory;
 
+  /** The choice of this execution's estimate, until the scan is opened; otherwise null. */
+  private Choice estimated;
+
   /**
    * @param onlyScan whether the query reads nothing else, so that the scan may lock complete
-   *     primary keys in the request that reads them
+   *     primary keys in the request that reads them, or read one key without a timestamp
    */
   public TableScanOperator(
       SqlTable source,
@@ -119,11 +123,13 @@ public final class TableScanOperator extends LocalOperator {
             .toList();
     this.descending = ranking.isDescending();
     this.memory = new BufferMemory(run);
+    run.onReset(() -> estimated = null);
   }
 
   @Override
   public LocalCursor open() {
-    Choice choice = choose();
+    Choice choice = estimated == null ? choose() : estimated;
+    estimated = null;
     KeyPath path = choice.candidate().path();
     boolean ordered = choice.candidate().ordered();
     if (hints.order() != null) {
@@ -138,6 +144,20 @@ public final class TableScanOperator extends LocalOperator {
           PageFetcher.inOrder(PairReader.pairs(rows), ordered && descending),
           this::untracked,
           null);
+    }
+    if (onlyScan
+        && run.context().reads().canReadLatest()
+        && choice.keys().points().size() == 1
+        && (path.index() == null || isCovering(choice.candidate()))) {
+      Bytes key = choice.keys().points().get(0);
+      CompletableFuture<LatestValue> read = run.context().reads().getLatest(key);
+      // Like any other retry, a repetition at a timestamp counts as the same round trip.
+      if (run.context().await(read).isKnown()) {
+        LatestValue latest = run.fetch(read);
+        List<KeyValue> page =
+            latest.value().isEmpty() ? List.of() : List.of(new KeyValue(key, latest.value().get()));
+        return rows(page, path.index() == null ? this::untracked : covered(choice), null);
+      }
     }
     if (timestamp.isEmpty()) {
       run.context()
@@ -169,8 +189,7 @@ public final class TableScanOperator extends LocalOperator {
             return null;
           }
           if (isCovering(choice.candidate())) {
-            return rows(
-                page, pair -> new LocalRow(choice.candidate().entries().apply(pair), null), pages);
+            return rows(page, covered(choice), pages);
           }
           if (path.index() != null && !page.isEmpty()) {
             var index = handle().index(path.index().name());
@@ -224,6 +243,10 @@ public final class TableScanOperator extends LocalOperator {
       }
       return null;
     };
+  }
+
+  private static Function<KeyValue, LocalRow> covered(Choice choice) {
+    return entry -> new LocalRow(choice.candidate().entries().apply(entry), null);
   }
 
   private LocalRow untracked(KeyValue stored) {
@@ -341,6 +364,7 @@ public final class TableScanOperator extends LocalOperator {
       return sizes.rows(table, null, List.of(TableKeys.tableRange(table.tableId())));
     }
     Choice choice = choose();
+    estimated = choice;
     KeySet keys = choice.keys();
     if (keys.ranges().isEmpty()) {
       return keys.points().size();
