@@ -1,8 +1,8 @@
 package io.arrowraft.bench;
 
+import io.arrowraft.bench.targets.UpCluster;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,68 +12,69 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A process that serves the MySQL protocol on loopback, for root without a password. */
+/** A process that serves a database on loopback, for its superuser without a password. */
 record SqlProcess(Process process, int port) implements AutoCloseable {
+  /** The database that each server has. */
+  static final String DATABASE = "bench";
+
   /** The launcher may have to build first. */
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   private static final long POLL_MILLIS = 200;
 
   /** Starts {@code arrowraft sql-server}, which keeps Spark off this module's class path. */
-  static SqlProcess arrowraft(String launcher, String pdAddress, Path directory)
+  static SqlProcess arrowraft(String pdAddress, int port, Path directory)
       throws IOException, InterruptedException {
-    int port = freePort();
     List<String> command =
         List.of(
-            launcher,
+            UpCluster.launcher().toString(),
             "sql-server",
             "--pd=" + pdAddress,
             "--port=" + port,
             "--flight-port=0",
             "--status-port=0");
-    return start(command, port, directory.resolve("sql-server.log"));
-  }
-
-  /** Starts one unreplicated MariaDB server, which syncs its log on every commit. */
-  static SqlProcess mariaDb(Path directory) throws IOException, InterruptedException {
-    String data = "--datadir=" + directory.resolve("mariadb");
-    String user = "--user=" + System.getProperty("user.name");
+    Path log = directory.resolve("sql-server.log");
+    SqlProcess server = start(command, port, log, () -> isListening(port));
     output(
         List.of(
-            "mariadb-install-db",
+            "mariadb",
             "--no-defaults",
-            data,
-            user,
-            "--auth-root-authentication-method=normal"));
-    int port = freePort();
-    List<String> command =
-        List.of(
-            "mariadbd",
-            "--no-defaults",
-            data,
-            user,
-            "--bind-address=127.0.0.1",
-            "--port=" + port,
-            "--socket=" + directory.resolve("mariadb.sock"),
-            "--innodb-buffer-pool-size=512M",
-            "--innodb-flush-log-at-trx-commit=1");
-    return start(command, port, directory.resolve("mariadb.log"));
+            "-h127.0.0.1",
+            "-P" + port,
+            "-uroot",
+            "-e",
+            "CREATE DATABASE " + DATABASE));
+    return server;
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
+  /**
+   * Starts three servers with synchronous replication.
+   *
+   * @param kind {@code galera} or {@code postgres}
+   */
+  static SqlProcess replicated(String kind, int port, Path directory)
+      throws IOException, InterruptedException {
+    Path script = UpCluster.launcher().resolveSibling("integration/benchmarks/replicated-peer");
+    Path log = directory.resolve(kind + ".log");
+    return start(
+        List.of(script.toString(), kind, String.valueOf(port)),
+        port,
+        log,
+        () -> Files.readAllLines(log).contains("ready"));
   }
 
-  private static SqlProcess start(List<String> command, int port, Path log)
+  private interface Readiness {
+    boolean isReady() throws IOException;
+  }
+
+  private static SqlProcess start(List<String> command, int port, Path log, Readiness readiness)
       throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
     CompletableFuture<Void> guard = BenchmarkProcesses.killAfter(TIMEOUT, process);
     try {
-      while (!isListening(port)) {
+      while (!readiness.isReady()) {
         if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
           throw new IOException(command.get(0) + " has exited: " + Files.readString(log));
         }
@@ -92,10 +93,6 @@ record SqlProcess(Process process, int port) implements AutoCloseable {
     }
   }
 
-  void execute(String sql) throws IOException, InterruptedException {
-    output(List.of("mariadb", "--no-defaults", "-h127.0.0.1", "-P" + port, "-uroot", "-e", sql));
-  }
-
   /** Runs a program that must succeed, and returns its output. */
   static String output(List<String> command) throws IOException, InterruptedException {
     StringJoiner output = new StringJoiner("\n");
@@ -108,6 +105,7 @@ record SqlProcess(Process process, int port) implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.destroy();
+    process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
   }
 }

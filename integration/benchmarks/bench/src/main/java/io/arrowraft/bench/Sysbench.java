@@ -6,18 +6,25 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Runs the program {@code sysbench} as root against a server on this machine. */
-record Sysbench(int port, String namespace, int rows, int clients) {
+/**
+ * Runs the program {@code sysbench} against a server on this machine.
+ *
+ * @param driver {@code mysql} or {@code pgsql}
+ * @param rows the rows of each table
+ */
+record Sysbench(String driver, int port, int rows) {
+  static final int TABLES = 2;
+
   private static final Pattern THROUGHPUT =
       Pattern.compile("transactions: +\\d+ +\\(([\\d.]+) per sec");
 
-  /** Creates and fills the table {@code sbtest1}, with the ids from 1. */
+  /** Creates and fills the tables {@code sbtest1} and so on, with the ids from 1. */
   void prepare() throws IOException, InterruptedException {
     execute("oltp_read_write", "--auto-inc=off", "prepare");
   }
 
   /** Returns the transactions per second. */
-  double run(String workload, int seconds) throws IOException, InterruptedException {
+  double run(String workload, int clients, int seconds) throws IOException, InterruptedException {
     String output = execute(workload, "--threads=" + clients, "--time=" + seconds, "run");
     Matcher throughput = THROUGHPUT.matcher(output);
     if (!throughput.find()) {
@@ -31,11 +38,12 @@ record Sysbench(int port, String namespace, int rows, int clients) {
         new ArrayList<>(
             List.of(
                 "sysbench",
-                "--db-driver=mysql",
-                "--mysql-host=127.0.0.1",
-                "--mysql-port=" + port,
-                "--mysql-user=root",
-                "--mysql-db=" + namespace,
+                "--db-driver=" + driver,
+                "--" + driver + "-host=127.0.0.1",
+                "--" + driver + "-port=" + port,
+                "--" + driver + "-user=" + (driver.equals("mysql") ? "root" : "postgres"),
+                "--" + driver + "-db=" + SqlProcess.DATABASE,
+                "--tables=" + TABLES,
                 "--table-size=" + rows,
                 "--rand-type=uniform"));
     command.addAll(List.of(arguments));

@@ -1,26 +1,27 @@
 package io.arrowraft.bench;
 
-import io.arrowraft.bench.targets.ArrowraftTarget;
-import io.arrowraft.client.Database;
-import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.bench.targets.UpCluster;
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
- * Compares sysbench on the SQL server with the same operations through the Java API, and with
- * sysbench on MariaDB. Three stores and the Java client run in this process. Options: {@code
- * --rows=100000 --clients=16 --warmup=90 --seconds=10 --rounds=3 --workloads=oltp_point_select,...
- * --launcher=./arrowraft}.
+ * Compares sysbench on {@code arrowraft up} with MariaDB Galera and with PostgreSQL under quorum
+ * commit. All keep three synced copies. See the README for the options.
  */
 public final class SysbenchBench {
-  private static final String NAMESPACE = "sbtest";
+  private static final int FIRST_PORT = 32_400;
+  private static final int PORTS_PER_SYSTEM = 20;
 
   private final Map<String, String> options;
 
@@ -28,7 +29,7 @@ public final class SysbenchBench {
     this.options = options;
   }
 
-  /** Prints the median throughput of each system, and the median ratios of the rounds. */
+  /** Prints the medians of the rounds: throughput, latency, and their ratios to Galera. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("arrowraft-sysbench");
     try {
@@ -41,14 +42,14 @@ public final class SysbenchBench {
 
   private static Map<String, String> parse(String[] args) {
     Map<String, String> options = new TreeMap<>();
-    options.put("rows", "100000");
+    options.put("rows", "50000");
     options.put("clients", "16");
-    options.put("warmup", "90");
+    options.put("warmup", "120");
     options.put(
         "workloads", "oltp_point_select,oltp_update_non_index,oltp_write_only,oltp_read_write");
     options.put("seconds", "10");
     options.put("rounds", "3");
-    options.put("launcher", "./arrowraft");
+    options.put("regions", "0");
     for (String arg : args) {
       int equals = arg.indexOf('=');
       if (!arg.startsWith("--")
@@ -65,79 +66,87 @@ public final class SysbenchBench {
   }
 
   private void run(Path directory) throws IOException, InterruptedException {
-    try (EmbeddedCluster cluster = ArrowraftTarget.cluster(directory.resolve("cluster"), 1);
-        Database database = cluster.connect();
-        SqlProcess server =
-            SqlProcess.arrowraft(options.get("launcher"), cluster.pdAddress(), directory);
-        SqlProcess mariaDb = SqlProcess.mariaDb(directory)) {
-      Sysbench sql = prepare(server);
-      Sysbench reference = prepare(mariaDb);
-      SysbenchTransactions api =
-          new SysbenchTransactions(database, NAMESPACE + ".sbtest1", number("rows"));
-      System.out.println("transactions per second with " + options);
-      System.out.printf(
-          "%-22s %9s %9s %9s %12s %12s%n",
-          "workload", "SQL", "Java API", "MariaDB", "SQL/Java", "SQL/MariaDB");
-      Map<String, ClosedLoop.Operation> known = api.byWorkload();
-      for (String workload : options.get("workloads").split(",", -1)) {
-        if (!known.containsKey(workload)) {
-          throw new IllegalArgumentException(
-              "Unknown workload " + workload + "; workloads: " + known.keySet());
-        }
-        compare(workload, sql, known.get(workload), reference);
+    int rows = number("rows");
+    try (UpCluster cluster = new UpCluster(directory);
+        SqlProcess ours = SqlProcess.arrowraft(cluster.pdAddress(), FIRST_PORT, directory);
+        SqlProcess galera =
+            SqlProcess.replicated("galera", FIRST_PORT + PORTS_PER_SYSTEM, directory);
+        SqlProcess postgres =
+            SqlProcess.replicated("postgres", FIRST_PORT + 2 * PORTS_PER_SYSTEM, directory)) {
+      List<Sysbench> systems =
+          List.of(
+              new Sysbench("mysql", ours.port(), rows),
+              new Sysbench("mysql", galera.port(), rows),
+              new Sysbench("pgsql", postgres.port(), rows));
+      for (Sysbench system : systems) {
+        system.prepare();
+      }
+      split(cluster);
+      System.out.println("sysbench with " + options);
+      System.out.println(
+          "| Workload | Measure | Arrowraft | Galera | PostgreSQL | Arrowraft / Galera |");
+      System.out.println("|---|---|---:|---:|---:|---:|");
+      List<String> workloads = List.of(options.get("workloads").split(",", -1));
+      for (String workload : workloads) {
+        // The JIT compilers of five processes share the cores.
+        systems
+            .get(0)
+            .run(workload, number("clients"), Math.max(1, number("warmup") / workloads.size()));
+      }
+      for (String workload : workloads) {
+        compare(
+            workload,
+            "Transactions per second",
+            "%,.0f",
+            systems,
+            system -> system.run(workload, number("clients"), number("seconds")));
+        compare(
+            workload,
+            "Latency of one client (ms)",
+            "%.2f",
+            systems,
+            system -> 1_000 / system.run(workload, 1, Math.max(1, number("seconds") / 3)));
       }
     }
   }
 
-  private Sysbench prepare(SqlProcess server) throws IOException, InterruptedException {
-    server.execute("CREATE DATABASE " + NAMESPACE);
-    Sysbench sysbench = new Sysbench(server.port(), NAMESPACE, number("rows"), number("clients"));
-    sysbench.prepare();
-    return sysbench;
+  /** Divides the rows of the tables evenly among the requested number of regions. */
+  private void split(UpCluster cluster) {
+    int perTable = number("regions") / Sysbench.TABLES;
+    try (AsyncClient client = AsyncClient.connect(cluster.clientOptions())) {
+      for (int table = 1; table <= Sysbench.TABLES; table++) {
+        TableHandle handle =
+            client.await(client.tables().open(SqlProcess.DATABASE + ".sbtest" + table));
+        List<Bytes> starts =
+            IntStream.range(0, perTable)
+                .mapToObj(region -> handle.rowKey(number("rows") / perTable * region))
+                .toList();
+        client.await(client.split(KeySpace.TRANSACTIONAL, starts));
+      }
+    }
   }
 
-  /** Alternates between the systems, so that background work affects them alike. */
-  private void compare(String workload, Sysbench sql, ClosedLoop.Operation api, Sysbench mariaDb)
+  private interface Measure {
+    double of(Sysbench system) throws IOException, InterruptedException;
+  }
+
+  /** Alternates between the systems, so that changes in the machine's speed affect them alike. */
+  private void compare(
+      String workload, String name, String format, List<Sysbench> systems, Measure measure)
       throws IOException, InterruptedException {
-    int seconds = number("seconds");
-    int warmUp = number("warmup");
-    if (warmUp > 0) {
-      // On two busy cores, the SQL server's JIT compiler needs more than a minute. The Java API
-      // then
-      // finds the stores warm, and its loop itself waits until the compiler is idle.
-      sql.run(workload, warmUp);
-      javaApi(api, Math.min(warmUp, seconds), 1);
-      mariaDb.run(workload, Math.min(warmUp, seconds));
+    double[][] columns = new double[systems.size() + 1][number("rounds")];
+    for (int round = 0; round < number("rounds"); round++) {
+      for (int i = 0; i < systems.size(); i++) {
+        columns[i][round] = measure.of(systems.get(i));
+      }
+      columns[systems.size()][round] = columns[0][round] / columns[1][round];
     }
-    List<Round> rounds = new ArrayList<>();
-    for (int i = 0; i < number("rounds"); i++) {
-      rounds.add(
-          new Round(
-              sql.run(workload, seconds),
-              javaApi(api, 0, seconds),
-              mariaDb.run(workload, seconds)));
-    }
-    System.out.printf(
-        Locale.ROOT,
-        "%-22s %9.0f %9.0f %9.0f %12.2f %12.2f%n",
-        workload,
-        median(rounds, Round::sql),
-        median(rounds, Round::javaApi),
-        median(rounds, Round::mariaDb),
-        median(rounds, round -> round.sql() / round.javaApi()),
-        median(rounds, round -> round.sql() / round.mariaDb()));
-  }
-
-  private record Round(double sql, double javaApi, double mariaDb) {}
-
-  private double javaApi(ClosedLoop.Operation operation, int warmUpSeconds, int seconds)
-      throws InterruptedException {
-    return ClosedLoop.run(
-            "api", number("clients"), warmUpSeconds * 1_000L, seconds * 1_000L, () -> -1, operation)
-        .perSecond();
-  }
-
-  private static double median(List<Round> rounds, ToDoubleFunction<Round> value) {
-    return rounds.stream().mapToDouble(value).sorted().toArray()[rounds.size() / 2];
+    Object[] medians =
+        Arrays.stream(columns)
+            .map(column -> Arrays.stream(column).sorted().toArray()[column.length / 2])
+            .toArray();
+    String cells =
+        String.format(Locale.ROOT, (format + " | ").repeat(systems.size()) + "%.2f", medians);
+    System.out.println("| `" + workload + "` | " + name + " | " + cells + " |");
   }
 }

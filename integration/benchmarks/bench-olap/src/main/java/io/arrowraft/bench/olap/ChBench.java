@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.commons.io.FileUtils;
 import org.apache.spark.sql.SparkSession;
@@ -30,11 +31,13 @@ import picocli.CommandLine.Option;
     name = "ch",
     showDefaultValues = true,
     sortOptions = false,
-    description = "Run CH-benCHmark. Requires Go and PostgreSQL.")
+    description = "Run CH-benCHmark. Requires Go, PostgreSQL and MariaDB with Galera.")
 public final class ChBench implements Callable<Integer> {
   /** The systems, in the order in which they run. */
   enum Setup {
     POSTGRES("PostgreSQL"),
+    QUORUM("PostgreSQL with quorum commit"),
+    GALERA("MariaDB Galera"),
     ARROWRAFT("Arrowraft"),
     LEARNER("Arrowraft with a columnar learner");
 
@@ -45,6 +48,8 @@ public final class ChBench implements Callable<Integer> {
     }
   }
 
+  private static final String PEER_SCRIPT = "integration/benchmarks/replicated-peer";
+  private static final int PORTS_BEFORE_PEERS = 40;
   private static final String LOADED_CLUSTER = "cluster";
   private static final String RUNNING_CLUSTER = "cluster-of-the-run";
 
@@ -66,7 +71,10 @@ public final class ChBench implements Callable<Integer> {
   @Option(names = "--queries", split = ",", description = "Query numbers; all 22 if omitted.")
   private List<Integer> numbers;
 
-  @Option(names = "--systems", split = ",", description = "Any of postgres, arrowraft, learner.")
+  @Option(
+      names = "--systems",
+      split = ",",
+      description = "Any of postgres, quorum, galera, arrowraft, learner.")
   private Set<Setup> systems = EnumSet.allOf(Setup.class);
 
   @Option(
@@ -76,7 +84,7 @@ public final class ChBench implements Callable<Integer> {
               + " arrowraft-ch-WAREHOUSES in the temporary directory).")
   private Path directory;
 
-  @Option(names = "--port", description = "First of 40 consecutive ports that the servers may use.")
+  @Option(names = "--port", description = "First of 60 consecutive ports that the servers may use.")
   private int port = 12579;
 
   @Option(names = "--help", usageHelp = true, description = "Show this help message and exit.")
@@ -121,6 +129,11 @@ public final class ChBench implements Callable<Integer> {
       spark = session;
       postgres.start();
       runPostgres();
+      for (Setup setup : List.of(Setup.QUORUM, Setup.GALERA)) {
+        if (systems.contains(setup)) {
+          runReplicated(setup);
+        }
+      }
       for (Setup setup : List.of(Setup.ARROWRAFT, Setup.LEARNER)) {
         if (systems.contains(setup)) {
           runArrowraft(setup);
@@ -166,6 +179,37 @@ public final class ChBench implements Callable<Integer> {
   private SparkTarget overPostgres() throws IOException {
     SparkSession session = spark.newSession();
     return ChDatabase.views(session, postgres.catalog(session), driver.temporaryView());
+  }
+
+  /** Measures only the transactions, on three servers that replicate synchronously. */
+  private void runReplicated(Setup setup) throws Exception {
+    int first = port + PORTS_BEFORE_PEERS;
+    boolean galera = setup == Setup.GALERA;
+    Process peer =
+        new ProcessBuilder(PEER_SCRIPT, galera ? "galera" : "postgres", String.valueOf(first))
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try {
+      if (!"ready".equals(peer.inputReader().readLine())) {
+        throw new IOException(setup.title + " did not start. To skip it, use --systems.");
+      }
+      List<String> connection =
+          galera
+              ? List.of("--port=" + first, "--db=bench")
+              : ChDatabase.postgresOptions(first, "bench");
+      print("Loading and measuring %s", setup.title);
+      driver.load(connection);
+      driver.transactions(connection, terminals, Math.min(warmup, seconds));
+      addWithoutQueries(setup, driver.transactions(connection, terminals, seconds));
+    } finally {
+      peer.getOutputStream().close();
+      peer.waitFor(1, TimeUnit.MINUTES);
+    }
+  }
+
+  private void addWithoutQueries(Setup setup, GoTpc.Throughput alone) {
+    add(setup, "tpmC without queries", "%,.0f", alone.tpmC());
+    add(setup, "New-Order latency without queries, p90 (ms)", "%.0f", alone.newOrderP90Millis());
   }
 
   private void loadCluster() throws Exception {
@@ -220,8 +264,7 @@ public final class ChBench implements Callable<Integer> {
     print("Measuring %s", setup.title);
     Map<String, Double> before = stores == null ? Map.of() : stores.usage();
     GoTpc.Throughput alone = transactions(database, seconds);
-    add(setup, "tpmC without queries", "%,.0f", alone.tpmC());
-    add(setup, "New-Order latency without queries, p90 (ms)", "%.0f", alone.newOrderP90Millis());
+    addWithoutQueries(setup, alone);
     if (stores != null) {
       stores
           .usage()

@@ -39,14 +39,16 @@ record ChDatabase(List<String> driverOptions, String url) {
   }
 
   static ChDatabase postgres(PostgresServer server, int port) {
-    return new ChDatabase(
-        List.of(
-            "--driver=postgres",
-            "--port=" + port,
-            "--user=postgres",
-            "--db=postgres",
-            "--conn-params=sslmode=disable"),
-        server.url());
+    return new ChDatabase(postgresOptions(port, "postgres"), server.url());
+  }
+
+  static List<String> postgresOptions(int port, String database) {
+    return List.of(
+        "--driver=postgres",
+        "--port=" + port,
+        "--user=postgres",
+        "--db=" + database,
+        "--conn-params=sslmode=disable");
   }
 
   Connection connect() throws SQLException {

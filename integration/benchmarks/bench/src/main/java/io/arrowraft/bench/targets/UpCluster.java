@@ -53,7 +53,7 @@ public final class UpCluster implements AutoCloseable {
   }
 
   /** Finds the launcher of the checkout in which this class was built. */
-  private static Path launcher() {
+  public static Path launcher() {
     try {
       Path jar =
           Path.of(UpCluster.class.getProtectionDomain().getCodeSource().getLocation().toURI());
