@@ -125,7 +125,7 @@ public final class DroppedNames {
     // Reads without a timestamp learn of the expiry only through this scan.
     KeyRange keys = KeyRange.prefix(TableKeys.tablePrefix(drop.tableId()));
     return transactions
-        .resolveLocks(keys.start(), keys.end(), end)
+        .raiseMaxTs(keys, end)
         .thenRun(() -> transaction.delete(pair.key()))
         .exceptionally(
             failure -> {

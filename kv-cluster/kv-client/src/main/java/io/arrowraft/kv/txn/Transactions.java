@@ -278,6 +278,14 @@ public final class Transactions {
         backoff -> new RangeLocks(calls, resolver, newest.value()).clear(start, end, backoff));
   }
 
+  /** Raises {@link LatestValue#maxTs} to a timestamp in a range, by scanning it for locks. */
+  public CompletableFuture<Void> raiseMaxTs(KeyRange range, Timestamp passed) {
+    return calls.operation(
+        backoff ->
+            new RangeLocks(calls, resolver, passed.value())
+                .forEach(range.start(), range.end(), lock -> {}, backoff));
+  }
+
   /** Returns the matching locks in ranges, after resolving the locks of ended transactions. */
   CompletableFuture<List<LockInfo>> liveLocks(
       Collection<KeyRange> ranges, Predicate<LockInfo> matching, Backoff backoff) {

@@ -137,7 +137,8 @@ class StoreSettingsTest {
         .allMatch(
             key ->
                 key.matches(
-                    "(rocksdb|raftdb)\\..*|.*block-cache.*|.*grpc-concurrency|.*grants-max-staleness"));
+                    "(rocksdb|raftdb)\\..*|.*block-cache.*|.*grpc-concurrency|.*grants-max-staleness"
+                        + "|background\\.(nice|cpu-limit)"));
   }
 
   @Test
