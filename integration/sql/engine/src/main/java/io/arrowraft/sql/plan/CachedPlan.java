@@ -66,9 +66,11 @@ record CachedPlan(
   }
 
   boolean isCurrent(StatementContext context) {
-    if (onlyTable != null && context.reads().assume(onlyTable)) {
-      return true;
-    }
+    return (onlyTable != null && context.reads().assume(onlyTable, () -> matchesSnapshot(context)))
+        || matchesSnapshot(context);
+  }
+
+  private boolean matchesSnapshot(StatementContext context) {
     for (StoredRelation dependency : dependencies) {
       if (!dependency.isCurrent(context)) {
         return false;

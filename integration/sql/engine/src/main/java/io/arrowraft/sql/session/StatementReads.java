@@ -5,13 +5,13 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.StatementReader;
 import io.arrowraft.kv.txn.TransactionalReader;
-import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +37,8 @@ public final class StatementReads {
 
   /** The schema that {@link #assume} has accepted, until a snapshot confirms it; otherwise null. */
   private TableSchema assumed;
+
+  private BooleanSupplier isStillCurrent;
 
   StatementReads(RunningStatement statement) {
     this.statement = statement;
@@ -64,8 +66,11 @@ public final class StatementReads {
   /**
    * Accepts a leased schema without fetching a timestamp, if possible. The query must open one scan
    * of that table, at its start, and read nothing else.
+   *
+   * @param isCurrent validates the schema, if the statement obtains a snapshot after all
    */
-  public boolean assume(TableSchema schema) {
+  public boolean assume(TableSchema schema, BooleanSupplier isCurrent) {
+    isStillCurrent = isCurrent;
     assumed =
         statement.isOptimistic()
                 && !statement.isWriting()
@@ -78,7 +83,7 @@ public final class StatementReads {
 
   private void confirm(TableSchema schema) {
     assumed = null;
-    if (!new StoredRelation.OfTable(schema).isCurrent(statement)) {
+    if (!isStillCurrent.getAsBoolean()) {
       throw SqlError.DEADLOCK.exception(
           "Table %s changed while the query was starting. Retry it.", schema.tableName());
     }
