@@ -83,7 +83,6 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private StatementResult runPlanned(SqlText text, List<SqlValue> arguments) {
-
     return start(
             text::source,
             text.needsTransaction(),
@@ -97,7 +96,6 @@ public final class SqlSession implements AutoCloseable {
               if (writeRejection != null && text.isWrite()) {
                 throw SqlError.UNSUPPORTED.exception("%s", writeRejection);
               }
-
               return engine.planned().execute(text, arguments, context);
             },
             rowsMax(text));

@@ -68,17 +68,22 @@ final class LockWaiter {
     }
     return resolver
         .liveAmong(locks, backoff)
-        .thenCompose(
-            live ->
-                mayHaveCommitted(live)
-                    ? backoff
-                        .pause(BackoffKind.LOCK, LockResolver.describe(live))
-                        .thenApply(paused -> List.of())
-                    : (live.isEmpty() || policy.skipLocked()
-                            ? backoff.requireTimeLeft(
-                                BackoffKind.LOCK, LockResolver.describe(locks))
-                            : pause(live))
-                        .thenApply(ready -> policy.skipLocked() ? keysOf(live) : List.of()));
+        .thenCompose(live -> applyPolicy(locks, live, backoff));
+  }
+
+  private CompletableFuture<List<Bytes>> applyPolicy(
+      List<LockInfo> locks, List<LockInfo> live, Backoff backoff) {
+    if (mayHaveCommitted(live)) {
+      return backoff
+          .pause(BackoffKind.LOCK, LockResolver.describe(live))
+          .thenApply(paused -> List.of());
+    }
+    if (live.isEmpty() || policy.skipLocked()) {
+      return backoff
+          .requireTimeLeft(BackoffKind.LOCK, LockResolver.describe(locks))
+          .thenApply(inTime -> keysOf(live));
+    }
+    return pause(live).thenApply(paused -> List.of());
   }
 
   /**

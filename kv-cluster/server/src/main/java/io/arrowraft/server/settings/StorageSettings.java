@@ -166,7 +166,7 @@ public final class StorageSettings {
           .range("0", "1TiB")
           .online()
           .description(
-              "Rate limit, per second, for the low-priority writes that a store leads, such as those of Spark and bulk loads. 0 means no limit.");
+              "Rate limit, per second, for low-priority writes to the regions that a store leads, such as Spark writes and bulk loads. 0 means no limit.");
 
   public static final Setting<Duration> GC_POLL_INTERVAL =
       Setting.duration("gc.poll-interval", "10s")

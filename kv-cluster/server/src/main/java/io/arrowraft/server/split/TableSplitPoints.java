@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 
 /** Chooses the split keys that give the busy tables of a shared region their own regions. */
 final class TableSplitPoints {
-
   private TableSplitPoints() {}
 
   /** Returns whether a region can contain more than the keys of one table. */

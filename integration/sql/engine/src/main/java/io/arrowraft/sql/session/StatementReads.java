@@ -213,7 +213,6 @@ public final class StatementReads {
     snapshot = null;
     forUpdate = null;
     recorded = null;
-
     assumed = null;
   }
 }
