@@ -302,6 +302,18 @@ class BackupTest extends BackupRestoreFixture {
   }
 
   @Test
+  void omitsTemporaryTables() {
+    String temporary = TableName.TEMPORARY_PREFIX + "1-1.numbers";
+    source.numbers(temporary, 3);
+    source.numbers("lasting.numbers", 3);
+    backup();
+    restore();
+
+    assertThat(target.rows("lasting.numbers")).hasSize(3);
+    assertThatThrownBy(() -> target.open(temporary)).hasMessageContaining("exist");
+  }
+
+  @Test
   void omitsColumnsAndIndexesThatAreBeingAdded() {
     TableSchema schema = source.numbers("changing.numbers", 3).schema();
     TableSchema changing =

@@ -61,7 +61,7 @@ public final class ExpressionSql {
                     .map(
                         part ->
                             part instanceof RowExpression.Name name
-                                ? "`" + name.path().get(0).replace("`", "``") + "`"
+                                ? backquoted(name.path().get(0))
                                 : ((RowExpression.Constant) part).value().orElseThrow().toString())
                     .collect(Collectors.joining()));
   }
@@ -174,7 +174,11 @@ public final class ExpressionSql {
   private static String quoted(String name) {
     return PLAIN_NAME.matcher(name).matches() && !KEYWORD.matcher(name).matches()
         ? name
-        : "`" + name.replace("`", "``") + "`";
+        : backquoted(name);
+  }
+
+  private static String backquoted(String name) {
+    return "`" + name.replace("`", "``") + "`";
   }
 
   /** Formats a canonical scalar value as a literal of its type. */

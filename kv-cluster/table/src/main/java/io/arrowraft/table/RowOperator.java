@@ -111,6 +111,9 @@ public enum RowOperator {
   BIT_AND("mysql_bit_and", 2, 2, BIGINT, BIGINT),
   BIT_OR("mysql_bit_or", 2, 2, BIGINT, BIGINT),
   BIT_XOR("mysql_bit_xor", 2, 2, BIGINT, BIGINT),
+  /** Unlike {@link #LOWER}, maps each character to one. */
+  SIMPLE_LOWER("mysql_lower", 1, 1, STRING, STRING),
+  SIMPLE_UPPER("mysql_upper", 1, 1, STRING, STRING),
   JSON_VALID("json_valid", 1, 1, BOOLEAN, STRING),
   JSON_PARSE("parse_json", 1, 1, DataType.VARIANT, STRING),
   /** A variant, and a path as for {@link #VARIANT_GET}. */

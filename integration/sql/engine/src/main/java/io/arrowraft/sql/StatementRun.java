@@ -177,14 +177,11 @@ final class StatementRun implements RowStream {
     if (!statement.isDetached()) {
       statement.session().setRowCount(update);
     }
-    if (kind == StatementMeters.Kind.QUERY) {
+    if (kind == StatementMeters.Kind.QUERY || (update == null && statement.effects().ranQuery())) {
       statement
           .session()
           .setFoundRows(
-              statement
-                  .effects()
-                  .foundRows()
-                  .orElse(update == null ? returnedRows : update.affectedRows()));
+              statement.effects().foundRows(update == null ? returnedRows : update.affectedRows()));
     }
     finish();
   }

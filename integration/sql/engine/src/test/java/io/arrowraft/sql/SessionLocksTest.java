@@ -144,6 +144,20 @@ class SessionLocksTest {
   }
 
   @Test
+  void queryUnderAWriteLockFailsIfAnotherServerHasWritten() {
+    first.run(
+        "LOCK TABLES t WRITE",
+        "UPDATE t SET v = 11",
+        "UPDATE t SET v = 12",
+        "SELECT v FROM t",
+        "ALTER TABLE t MODIFY v VARCHAR(9)");
+    assertThat(first.rows("SELECT v FROM t")).containsExactly("12");
+    first.run("LOCK TABLES t WRITE", "INSERT INTO t VALUES (2, 20)");
+    remote.run("INSERT INTO t VALUES (3, 30)");
+    first.fails(SqlError.CHANGED_SINCE_READ, "SELECT max(id) FROM t");
+  }
+
+  @Test
   void repeatsAssignmentsFromTheStartAfterALockWait() throws Exception {
     first.run("INSERT INTO t VALUES (2, 20)", "BEGIN", "UPDATE t SET v = 30 WHERE id = 1");
     remote.run("SET @n = 0");

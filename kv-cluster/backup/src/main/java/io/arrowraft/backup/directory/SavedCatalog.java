@@ -78,6 +78,7 @@ public record SavedCatalog(
     reader
         .scanPrefix(MetaKeys.tables())
         .forEachRemaining(pair -> definitions.put(MetaKeys.tableOf(pair.key()), pair.value()));
+    definitions.keySet().removeIf(TableName::isTemporary);
     List<SavedTable> tables = new ArrayList<>();
     for (TableName name : only.isEmpty() ? definitions.keySet() : only) {
       if (!definitions.containsKey(name)) {
@@ -107,7 +108,8 @@ public record SavedCatalog(
             pair -> {
               String name = MetaKeys.namespaceOf(pair.key());
               if (only.isEmpty()
-                  || only.stream().anyMatch(table -> table.namespace().equals(name))) {
+                  ? !TableName.isTemporary(name)
+                  : only.stream().anyMatch(table -> table.namespace().equals(name))) {
                 namespaces.put(name, NamespaceRecord.decode(name, pair.value()));
               }
             });

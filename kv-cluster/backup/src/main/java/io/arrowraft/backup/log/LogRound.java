@@ -154,7 +154,7 @@ public final class LogRound {
   }
 
   private static List<PartId> partsOf(Bytes key, Optional<Bytes> record) {
-    if (record.isEmpty()) {
+    if (record.isEmpty() || MetaKeys.tableOf(key).isTemporary()) {
       return List.of();
     }
     TableSchema table = SchemaRecords.decode(MetaKeys.tableOf(key), record.get());

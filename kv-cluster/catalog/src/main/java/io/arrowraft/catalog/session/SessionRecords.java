@@ -3,6 +3,8 @@ package io.arrowraft.catalog.session;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.name.CatalogNames;
 import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.catalog.record.PrefixScan;
+import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
@@ -15,8 +17,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Reads the records of session leases and locks, and removes the records of crashed servers. */
 public final class SessionRecords {
@@ -106,31 +109,21 @@ public final class SessionRecords {
   private static CompletableFuture<Void> removeLeasesAndLocks(Transactions transactions) {
     return transactions.retrying(
         transaction ->
-            all(transaction, MetaKeys.sessionLeases())
+            PrefixScan.pairs(transaction, MetaKeys.sessionLeases())
                 .thenAcceptBoth(
-                    all(transaction, MetaKeys.sessionLocks()),
+                    PrefixScan.pairs(transaction, MetaKeys.sessionLocks()),
                     (leases, locks) -> removeAbandoned(transaction, leases, locks)));
   }
 
   private static void removeAbandoned(
-      OptimisticTransaction transaction, Map<Bytes, Bytes> leases, Map<Bytes, Bytes> locks) {
+      OptimisticTransaction transaction, List<KeyValue> leases, List<KeyValue> locks) {
     long oldest = transaction.timestamp().physicalMillis() - GRACE.toMillis();
-    leases.forEach(
-        (key, lease) -> {
-          if (Holder.decode(lease).untilMillis() < oldest) {
-            transaction.delete(key);
-          }
-        });
-    locks.forEach(
-        (key, lock) -> {
-          if (!leases.containsKey(Holder.decode(lock).key())) {
-            transaction.delete(key);
-          }
-        });
-  }
-
-  private static CompletableFuture<Map<Bytes, Bytes>> all(
-      TransactionalReader reader, Bytes prefix) {
-    return CatalogNames.scan(reader, prefix, key -> key).thenCompose(reader::batchGet);
+    Set<Bytes> existing = leases.stream().map(KeyValue::key).collect(Collectors.toSet());
+    leases.stream()
+        .filter(lease -> Holder.decode(lease.value()).untilMillis() < oldest)
+        .forEach(lease -> transaction.delete(lease.key()));
+    locks.stream()
+        .filter(lock -> !existing.contains(Holder.decode(lock.value()).key()))
+        .forEach(lock -> transaction.delete(lock.key()));
   }
 }

@@ -32,7 +32,9 @@ public enum Collation {
   /** Compares code points, and ignores trailing spaces. */
   UTF8MB4_BIN("UTF8_BINARY_RTRIM"),
   /** Spark's collation that compares lowercase code points, as of Unicode 17. */
-  UTF8_LCASE("UTF8_LCASE", "lowercase-17");
+  UTF8_LCASE("UTF8_LCASE", "lowercase-17"),
+  /** The default of latin1, in which å, ä and ö follow z. Other scripts compare by code point. */
+  LATIN1_SWEDISH_CI("UNICODE_CI_AI_RTRIM", "swedish-1");
 
   private final String sparkName;
   private final List<String> levelNames;

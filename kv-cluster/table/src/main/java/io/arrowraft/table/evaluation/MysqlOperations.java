@@ -18,6 +18,8 @@ final class MysqlOperations {
       case BIT_AND -> values -> unsigned((Long) values[0] & (Long) values[1]);
       case BIT_OR -> values -> unsigned((Long) values[0] | (Long) values[1]);
       case BIT_XOR -> values -> unsigned((Long) values[0] ^ (Long) values[1]);
+      case SIMPLE_LOWER -> values -> LetterCase.simpleLower((String) values[0]);
+      case SIMPLE_UPPER -> values -> LetterCase.simpleUpper((String) values[0]);
       case JSON_VALID -> values -> isJson((String) values[0]);
       case JSON_PARSE -> values -> Variant.parseJson((String) values[0]);
       case JSON_EXTRACT -> {

@@ -1,5 +1,6 @@
 package io.arrowraft.table.variant;
 
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -27,6 +28,9 @@ public final class VariantPrinter {
           .toFormatter(Locale.ROOT);
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+  /** MySQL prints a double without an exponent if it has at most this many leading digits. */
+  private static final int PLAIN_DIGITS_MAX = 15;
 
   private final VariantReader reader;
   private final ZoneId zone;
@@ -86,10 +90,11 @@ public final class VariantPrinter {
     switch (reader.kind(at)) {
       case OBJECT, ARRAY -> printChildren(at, depth);
       case NULL -> out.append("null");
-      case BOOLEAN, LONG, DECIMAL -> out.append(scalar(reader, at, zone, digits));
+      case BOOLEAN, LONG -> out.append(scalar(reader, at, zone, digits));
+      case DECIMAL -> printNumber(at);
       case DOUBLE, FLOAT -> {
         if (Double.isFinite(reader.getDouble(at))) {
-          out.append(scalar(reader, at, zone, digits));
+          printNumber(at);
         } else {
           quote(scalar(reader, at, zone, digits));
         }
@@ -98,6 +103,28 @@ public final class VariantPrinter {
       case TIMESTAMP -> quote(WITH_OFFSET.format(reader.getInstant(at).atZone(zone)));
       case BINARY -> quote(Base64.getEncoder().encodeToString(reader.getBytes(at)));
     }
+  }
+
+  private void printNumber(int at) {
+    boolean exact = reader.kind(at) == VariantKind.DECIMAL;
+    if (!mysql || (exact && reader.getDecimal(at).scale() == 0)) {
+      out.append(scalar(reader, at, zone, digits));
+      return;
+    }
+    String number =
+        exact
+            ? scalar(reader, at, zone, digits)
+            : mysqlNumber(digits.decimal(reader.getDouble(at)));
+    out.append(number).append(number.contains(".") || number.contains("e") ? "" : ".0");
+  }
+
+  /** Formats the digits of a double or a float as MySQL does. */
+  public static String mysqlNumber(BigDecimal value) {
+    BigDecimal number = value.stripTrailingZeros();
+    int exponent = number.precision() - number.scale() - 1;
+    return exponent >= -PLAIN_DIGITS_MAX && (exponent < PLAIN_DIGITS_MAX || number.scale() > 0)
+        ? number.toPlainString()
+        : number.scaleByPowerOfTen(-exponent).toPlainString() + "e" + exponent;
   }
 
   private void printChildren(int at, int depth) {
@@ -137,7 +164,7 @@ public final class VariantPrinter {
       if (escape >= 0) {
         out.append('\\').append("\"\\bfnrt".charAt(escape));
       } else if (next < ' ') {
-        out.append("\\u").append(HEX.toHexDigits(next));
+        out.append("\\u").append((mysql ? HexFormat.of() : HEX).toHexDigits(next));
       } else {
         out.append(next);
       }

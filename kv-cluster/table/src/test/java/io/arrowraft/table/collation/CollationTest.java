@@ -31,7 +31,8 @@ class CollationTest {
     "UTF8MB4_UNICODE_520_CI, edcffb0634c6c66f5451f550",
     "UTF8MB4_GENERAL_CI, a7b24945957069beffb1a42c",
     "UTF8MB4_BIN, d0263dfa31498f8e75c33f13",
-    "UTF8_LCASE, 11d2c7ecee82b9bd1dbf0828"
+    "UTF8_LCASE, 11d2c7ecee82b9bd1dbf0828",
+    "LATIN1_SWEDISH_CI, 8dbabdb1fb2f60c7aeea2b29"
   })
   void sortKeysAndFoldsOfAllCodePointsNeverChange(Collation collation, String expected)
       throws NoSuchAlgorithmException {
@@ -61,7 +62,9 @@ class CollationTest {
     "UTF8MB4_GENERAL_CI, ß, s, 0",
     "UTF8MB4_GENERAL_CI, 'a\t', a, -1",
     "UTF8MB4_BIN, 'a  ', a, 0",
-    "UTF8MB4_BIN, a, B, 1"
+    "UTF8MB4_BIN, a, B, 1",
+    "LATIN1_SWEDISH_CI, å, z, 1",
+    "LATIN1_SWEDISH_CI, 'Ü ', y, 0"
   })
   void comparesLikeMysql(Collation collation, String left, String right, int expected) {
     assertThat(compare(collation, left, right)).isEqualTo(expected);

@@ -69,7 +69,11 @@ final class CatalystExpressions {
           CollationCalls.FOLD,
           "FOLD",
           CollationCalls.IS_PRINTABLE_ASCII,
-          "IS_PRINTABLE_ASCII");
+          "IS_PRINTABLE_ASCII",
+          CollationCalls.SIMPLE_UPPER,
+          "SIMPLE_UPPER",
+          CollationCalls.SIMPLE_LOWER,
+          "SIMPLE_LOWER");
 
   private final ScanInput input;
   private final FunctionCallTranslator calls;

@@ -2,13 +2,16 @@ package io.arrowraft.spark.shared.catalyst;
 
 import io.arrowraft.coprocessor.plan.function.text.CollationFunction;
 import io.arrowraft.table.collation.Collation;
+import io.arrowraft.table.evaluation.LetterCase;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.Lower;
 import org.apache.spark.sql.catalyst.expressions.PrettyAttribute;
+import org.apache.spark.sql.catalyst.expressions.Upper;
 import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -25,6 +28,8 @@ public final class CollationCalls {
   public static final String SORT_KEY = "sortKey";
   public static final String FOLD = "fold";
   public static final String IS_PRINTABLE_ASCII = "isPrintableAscii";
+  public static final String SIMPLE_UPPER = "simpleUpper";
+  public static final String SIMPLE_LOWER = "simpleLower";
 
   private static final List<Collation> COLLATIONS = List.of(Collation.values());
   private static final List<UTF8String> NAMES =
@@ -43,10 +48,28 @@ public final class CollationCalls {
   /** Returns {@code text LIKE pattern} under a collation. */
   public static Expression like(
       Expression text, Expression pattern, char escape, Collation collation) {
+    return new Like(folded(text, collation), foldedPattern(pattern, escape, collation));
+  }
+
+  /** See {@link Collation#foldPattern}. */
+  public static Expression foldedPattern(Expression pattern, char escape, Collation collation) {
     Expression escapeCode = new Literal((int) escape, DataTypes.IntegerType);
-    return new Like(
-        folded(text, collation),
-        call("foldPattern", DataTypes.StringType, pattern, name(collation), escapeCode));
+    return call("foldPattern", DataTypes.StringType, pattern, name(collation), escapeCode);
+  }
+
+  /** Returns MySQL's {@code UPPER} or {@code LOWER}, which map one character to one. */
+  public static Expression inCase(Expression text, boolean upper) {
+    Expression plain = isBinaryString(text.dataType()) ? text : withoutCollation(text);
+    return call(upper ? SIMPLE_UPPER : SIMPLE_LOWER, DataTypes.StringType, plain);
+  }
+
+  /** Replaces a result of {@link #inCase} with the closest function of Spark. */
+  public static Expression withSparkCase(Expression node) {
+    return switch (methodOf(node)) {
+      case SIMPLE_UPPER -> new Upper(node.children().head());
+      case SIMPLE_LOWER -> new Lower(node.children().head());
+      default -> node;
+    };
   }
 
   public static Expression printableAscii(Expression text) {
@@ -91,8 +114,8 @@ public final class CollationCalls {
 
   /** Replaces one of these expressions with its short form for {@code EXPLAIN}. */
   static Expression readable(Expression node) {
-    if (methodOf(node).isEmpty() || methodOf(node).equals(IS_PRINTABLE_ASCII)) {
-      return node;
+    if (methodOf(node).isEmpty() || node.children().size() == 1) {
+      return withSparkCase(node);
     }
     Expression text = node.children().head();
 
@@ -133,6 +156,18 @@ public final class CollationCalls {
 
   public static UTF8String foldPattern(UTF8String pattern, UTF8String collation, int escape) {
     return UTF8String.fromString(named(collation).foldPattern(pattern.toString(), escape));
+  }
+
+  public static UTF8String simpleUpper(UTF8String text) {
+    return text.isFullAscii()
+        ? text.toUpperCaseAscii()
+        : UTF8String.fromString(LetterCase.simpleUpper(text.toString()));
+  }
+
+  public static UTF8String simpleLower(UTF8String text) {
+    return text.isFullAscii()
+        ? text.toLowerCaseAscii()
+        : UTF8String.fromString(LetterCase.simpleLower(text.toString()));
   }
 
   public static boolean isPrintableAscii(UTF8String text) {

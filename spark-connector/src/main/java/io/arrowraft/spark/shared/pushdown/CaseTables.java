@@ -2,6 +2,7 @@ package io.arrowraft.spark.shared.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.function.text.CaseTable;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.table.DataType;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.util.CollationSupport;
@@ -24,6 +25,14 @@ final class CaseTables {
     static final Expression TABLE = of(CollationSupport.Lower::execBinaryICU);
 
     private ToLower() {}
+  }
+
+  /** MySQL's mappings. */
+  static final class Simple {
+    static final Expression UPPER = of(CollationCalls::simpleUpper);
+    static final Expression LOWER = of(CollationCalls::simpleLower);
+
+    private Simple() {}
   }
 
   private static Expression of(UnaryOperator<UTF8String> mapping) {

@@ -94,6 +94,10 @@ public final class FunctionCallTranslator {
       case "ROUND" -> round(arguments.get(0), arguments.get(1));
       case "FLOOR", "CEIL" -> floorOrCeil(name, arguments);
       case "UPPER", "LOWER" -> caseMapping(name, arguments.get(0));
+      case "SIMPLE_UPPER" ->
+          rowFunction("UPPER", List.of(arguments.get(0), CaseTables.Simple.UPPER));
+      case "SIMPLE_LOWER" ->
+          rowFunction("LOWER", List.of(arguments.get(0), CaseTables.Simple.LOWER));
       case "OVERLAY" -> overlay(arguments);
       case "COALESCE" -> coalesce(arguments);
       case "GREATEST", "LEAST" -> rowFunction(name, requireInfallible(arguments));

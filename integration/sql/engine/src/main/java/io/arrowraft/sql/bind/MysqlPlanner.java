@@ -41,7 +41,13 @@ public final class MysqlPlanner implements StatementPlanner {
       return new ChangeBinder(queries, change).plan();
     }
     Statement.Read read = (Statement.Read) statement;
-    QueryPlan rows = queries.optimize(withFiniteResults(queries.bind(read.query(), Scope.EMPTY)));
+    LogicalPlan bound = withFiniteResults(queries.bind(read.query(), Scope.EMPTY));
+    if (read.into() != null) {
+      bound =
+          QueryBinder.converted(
+              bound, Trees.list(bound.output()).stream().map(MysqlFunctions::forVariable).toList());
+    }
+    QueryPlan rows = queries.optimize(bound).skipping(offset(read.query()));
     Optional<List<String>> into = Optional.ofNullable(read.into());
     if (into.filter(names -> !names.isEmpty() && names.size() != rows.columns().size())
         .isPresent()) {
@@ -66,6 +72,15 @@ public final class MysqlPlanner implements StatementPlanner {
       return countsFoundRows(set.operands().get(0));
     }
     return query instanceof Query.Select select && select.countsFoundRows();
+  }
+
+  private static int offset(Query query) {
+    if (query instanceof Query.With with) {
+      return offset(with.body());
+    } else if (query instanceof Query.Ordered ordered) {
+      return ordered.tail().offset();
+    }
+    return query instanceof Query.Select select ? select.tail().offset() : 0;
   }
 
   private static Query withoutLimit(Query query) {

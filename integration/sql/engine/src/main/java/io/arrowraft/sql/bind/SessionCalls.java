@@ -112,7 +112,8 @@ final class SessionCalls {
     return Duration.ofNanos(seconds < 0 ? Long.MAX_VALUE : (long) (seconds * 1e9));
   }
 
-  static Expression assignment(String variable, Expression value) {
+  static Expression assignment(String variable, Expression given) {
+    Expression value = MysqlFunctions.forVariable(given);
     DataType type = value.dataType();
     return new SessionCall(
         variable + " := ",

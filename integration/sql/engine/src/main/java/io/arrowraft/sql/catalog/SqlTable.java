@@ -7,6 +7,7 @@ import io.arrowraft.spark.shared.pushdown.RowIdColumn;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TextType;
 import java.util.Optional;
@@ -81,11 +82,12 @@ public record SqlTable(
 
   /** Returns the JSON by which expressions recognize a type such as ENUM, or null. */
   private static String metadataOf(io.arrowraft.table.Column column) {
-    return column
-        .mysqlType()
-        .flatMap(declared -> DeclaredType.of(column).metadata())
-        .map(Metadata::json)
-        .orElse(null);
+    boolean plain =
+        column.mysqlType().isEmpty()
+            && (column.type().isNumeric()
+                || !column.type().isScalar()
+                || column.type().kind() == Kind.STRING);
+    return plain ? null : DeclaredType.of(column).metadata().map(Metadata::json).orElse(null);
   }
 
   /** Returns the declared type of a column, without a collation that the server applies itself. */

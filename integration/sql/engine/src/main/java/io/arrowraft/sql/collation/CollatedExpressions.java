@@ -97,7 +97,7 @@ record CollatedExpressions(Derivations collations) {
           .map(
               collation ->
                   CollationCalls.like(like.left(), like.right(), like.escapeChar(), collation))
-          .orElse(node);
+          .orElseGet(() -> withMysqlEscapes(like));
     } else if (method.equals("locate") && node.children().size() == 3) {
       return collations
           .of(list(node.children()).subList(0, 2))
@@ -130,6 +130,20 @@ record CollatedExpressions(Derivations collations) {
       return node.withNewChildren(seq(arguments));
     }
     return node;
+  }
+
+  /** Folding by code points changes only the escapes. */
+  private static Expression withMysqlEscapes(Like like) {
+    boolean needed =
+        like.containsTag(MysqlCollations.ESCAPES_ANY_CHARACTER)
+            && CollationCalls.isBinaryString(like.right().dataType())
+            && !(like.right() instanceof Literal pattern
+                && String.valueOf(pattern.value()).indexOf(like.escapeChar()) < 0);
+    return needed
+        ? new Like(
+            like.left(),
+            CollationCalls.foldedPattern(like.right(), like.escapeChar(), Collation.UTF8MB4_BIN))
+        : like;
   }
 
   /** Selects the overload that takes a collation. */

@@ -48,6 +48,8 @@ final class Derivations {
   private enum Strength {
     CONSTANT,
     JSON,
+    /** In MySQL, a Unicode string has precedence over a latin1 string. */
+    LATIN1_COLUMN,
     /** A column of a system table. In MySQL it is in utf8mb3, over which utf8mb4 has precedence. */
     SYSTEM_COLUMN,
     COLUMN,
@@ -143,7 +145,10 @@ final class Derivations {
                     columns.put(
                         column.exprId(),
                         new Derivation(
-                            Strength.COLUMN, MysqlCollations.nameOf(found.collation()))));
+                            found.collation().equals(Optional.of(Collation.LATIN1_SWEDISH_CI))
+                                ? Strength.LATIN1_COLUMN
+                                : Strength.COLUMN,
+                            MysqlCollations.nameOf(found.collation()))));
       }
     } else if (node instanceof DataSourceV2Relation || node instanceof LocalRelation) {
       for (Attribute column : list(node.output())) {

@@ -14,6 +14,7 @@ import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.route.QueryRouter;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.session.TableLocks;
+import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
 import io.arrowraft.sql.write.WriteExecutor;
@@ -57,6 +58,7 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
     if (!query.tables().isEmpty()) {
       context.session().tableLocks().beforeQuery();
     }
+    context.effects().setOffset(query.offset());
     return new QueryResult(query.columns(), queries.execute(query, bound.parameters(), context));
   }
 
@@ -107,12 +109,22 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
         : writes.explain(bound, context);
   }
 
-  /** Returns the value of an expression. */
+  /** Returns the value of an expression, as a variable holds it. */
   SqlValue evaluate(SqlText expression, List<SqlValue> arguments, StatementContext context) {
+    boolean mysql = expression.dialect() == Dialect.MYSQL;
+    // INTO converts the value for a variable. Only the rows of its plan are used.
     SqlText query =
         SqlText.parse(
-            "SELECT (" + expression.source() + ")", expression.dialect(), expression.options());
-    QueryResult result = (QueryResult) execute(query, arguments, context);
+            "SELECT (" + expression.source() + (mysql ? ") INTO @value" : ")"),
+            expression.dialect(),
+            expression.options());
+    QueryResult result;
+    if (mysql) {
+      BoundStatement bound = planner.plan(query, arguments, context);
+      result = start(((SessionQuery) bound.plan()).rows(), bound, context);
+    } else {
+      result = (QueryResult) execute(query, arguments, context);
+    }
     try (RowStream rows = result.rows()) {
       DataType type = result.columns().get(0).type();
       return new SqlValue(InternalRow.copyValue(rows.next().get(0, type)), type);

@@ -38,7 +38,8 @@ import org.apache.spark.sql.types.DecimalType;
 
 /** Translates the actions of MySQL's {@code ALTER TABLE} on columns to schema changes. */
 record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecutor schemas) {
-  void addColumn(ColumnSpec column, Optional<ColumnPosition> position) {
+  void addColumn(ColumnSpec written, Optional<ColumnPosition> position) {
+    ColumnSpec column = written.inheriting(inheritedCollation());
     Attributes given = column.attributes();
     if (table().column(column.name()).isPresent()) {
       throw SqlError.DUPLICATE_COLUMN.exception("Duplicate column name '%s'", column.name());
@@ -109,7 +110,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
 
   /** Gives a column a new definition, which is followed by its inline constraints. */
   void changeColumn(String name, List<TableElement> elements, Optional<ColumnPosition> position) {
-    ColumnSpec wanted = (ColumnSpec) elements.get(0);
+    ColumnSpec wanted = ((ColumnSpec) elements.get(0)).inheriting(inheritedCollation());
     Attributes given = wanted.attributes();
     renameColumn(name, wanted.name());
     Column old = keys.column(wanted.name());
@@ -193,6 +194,10 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
 
   /** Implements {@code CONVERT TO CHARACTER SET}. */
   void convertTo(String collation) {
+    if (collation.equals(MysqlCollations.OF_BYTES)) {
+      throw SqlError.UNSUPPORTED.exception(
+          "CONVERT TO CHARACTER SET binary is not supported. Use MODIFY to give each column a binary type.");
+    }
     for (Column column : table().columns()) {
       if (column.type().kind() == io.arrowraft.table.DataType.Kind.STRING) {
         var type =
@@ -275,9 +280,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   private void addRangeCheck(CheckSpec check) {
     keys.add(
         new CheckSpec(
-            check.name().map(name -> ElementNames.unique(name, keys.constraintNames())),
-            check.condition(),
-            true));
+            ElementNames.unique(check.name(), keys.constraintNames()), check.condition()));
   }
 
   void renameColumn(String from, String to) {

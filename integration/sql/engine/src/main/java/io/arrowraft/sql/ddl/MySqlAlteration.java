@@ -100,10 +100,7 @@ final class MySqlAlteration {
     } else if (element instanceof CheckSpec check) {
       apply(
           TableChange.addConstraint(
-              Constraint.check(check.name().orElseThrow())
-                  .predicateSql(check.condition())
-                  .enforced(check.enforced())
-                  .build(),
+              Constraint.check(check.name()).predicateSql(check.condition()).enforced(true).build(),
               null));
     } else if (element instanceof ForeignKeySpec key) {
       addForeignKey(key);

@@ -4,8 +4,10 @@ import static io.arrowraft.sql.ddl.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.sql.syntax.Expr;
 import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.Column;
@@ -64,7 +66,7 @@ final class MySqlExpressions {
   MySqlExpressions(SchemaExecutor schemas, List<Column> columns, DataType target) {
     this.columns = columns;
     this.target = target;
-    this.to = new StoredConversions(schemas);
+    this.to = new StoredConversions(schemas, columns);
   }
 
   static SqlException unsupported(String what) {
@@ -220,7 +222,14 @@ final class MySqlExpressions {
   /** {@code BINARY} before one operand removes the collation of all, as an explicit cast does. */
   RowExpression compare(RowOperator operator, List<Expr> operands) {
     if (operands.stream().noneMatch(MySqlExpressions::isBinary)) {
-      return new RowExpression.Call(operator, to.unify(values(operands, each -> each), true));
+      List<RowExpression> given = values(operands, each -> each);
+      boolean years =
+          operator != RowOperator.IN
+              && given.stream()
+                  .anyMatch(each -> to.isDeclared(each, type -> type.name().equals("year")));
+      return new RowExpression.Call(
+          operator,
+          to.unify(years ? given.stream().map(MySqlExpressions::asYear).toList() : given, true));
     }
     return new RowExpression.Call(
         operator,
@@ -229,6 +238,14 @@ final class MySqlExpressions {
                 .map(each -> isBinary(each) ? ((Expr.Call) each).arguments().get(0) : each)
                 .toList(),
             each -> to.text(each).cast(DataType.STRING)));
+  }
+
+  private static RowExpression asYear(RowExpression value) {
+    return value instanceof RowExpression.Constant constant
+            && String.valueOf(constant.value().orElse(null)).matches("0?[1-9]\\d?")
+        ? RowExpression.value(
+            MysqlDates.fullYear(Integer.parseInt(constant.value().get().toString())))
+        : value;
   }
 
   private static boolean isBinary(Expr value) {
@@ -254,7 +271,44 @@ final class MySqlExpressions {
         && (symbol.equals("+") || symbol.equals("-"))) {
       return shift(to.temporal(value(left)), interval.arguments(), symbol.equals("-") ? -1 : 1);
     }
-    return call(OPERATORS.get(symbol), widened(to.number(value(left))), to.number(value(right)));
+    RowExpression result =
+        call(OPERATORS.get(symbol), widened(to.number(value(left))), to.number(value(right)));
+    boolean mayBeNegative =
+        symbol.equals("-")
+            ? hasUnsignedDifferences()
+            : !symbol.equals("%") && !(isNatural(left) && isNatural(right));
+    // The inner subtraction overflows exactly if an unsigned result is negative.
+    return mayBeNegative && type(result).isInteger() && (isUnsigned(left) || isUnsigned(right))
+        ? call(
+            RowOperator.SUBTRACT,
+            Long.MAX_VALUE,
+            call(RowOperator.SUBTRACT, Long.MAX_VALUE, result))
+        : result;
+  }
+
+  private boolean hasUnsignedDifferences() {
+    return !to.schemas().context().session().modes().contains(SqlMode.NO_UNSIGNED_SUBTRACTION);
+  }
+
+  private boolean isNatural(Expr value) {
+    return isUnsigned(value)
+        || (value instanceof Expr.Constant constant
+            && constant.value().value() instanceof Number number
+            && number.longValue() >= 0);
+  }
+
+  private boolean isUnsigned(Expr value) {
+    if (!(value instanceof Expr.Call call)) {
+      return value instanceof Expr.Name name
+          && to.isDeclared(column(name), DeclaredType::isUnsignedInteger);
+    }
+    return switch (call.name().replace(Expr.OPERATOR, "")) {
+      case "+", "*", "div" -> call.arguments().stream().anyMatch(this::isUnsigned);
+      case "-" -> hasUnsignedDifferences() && call.arguments().stream().anyMatch(this::isUnsigned);
+      case "&", "|", "^" -> true;
+      case "cast" -> MySqlText.word(call.arguments().get(1)).equals("unsigned");
+      default -> false;
+    };
   }
 
   /** Integers compute in 64 bits. */

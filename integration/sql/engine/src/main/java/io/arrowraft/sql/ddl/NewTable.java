@@ -58,12 +58,20 @@ record NewTable(List<TableElement> elements, TableOptions options) {
   }
 
   TableDefinition definition(TableName name, SchemaExecutor schemas) {
+    String inherited =
+        options.collation().orElseGet(() -> schemas.catalog().collationOf(name.namespace()));
+    List<TableElement> typed =
+        elements.stream()
+            .map(each -> each instanceof ColumnSpec column ? column.inheriting(inherited) : each)
+            .toList();
+    return new NewTable(typed, options).definition(name, inherited, schemas);
+  }
+
+  private TableDefinition definition(TableName name, String inherited, SchemaExecutor schemas) {
     Map<String, String> properties = new TreeMap<>();
     // An AUTO_INCREMENT column does not become the primary key unless it is declared as such.
     properties.put(TableProperty.PRIMARY_KEY.key(), "");
     properties.putAll(options.properties());
-    String inherited =
-        options.collation().orElseGet(() -> schemas.catalog().collationOf(name.namespace()));
     if (!inherited.equals(MysqlCollations.BINARY)) {
       properties.put(MysqlCollations.PROPERTY, inherited);
     }

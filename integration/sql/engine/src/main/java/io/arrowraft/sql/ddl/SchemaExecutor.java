@@ -14,6 +14,7 @@ import io.arrowraft.sql.metadata.CatalogReader;
 import io.arrowraft.sql.metadata.InformationSchema;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.ParameterSlot;
+import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.SessionQuery;
 import io.arrowraft.sql.plan.SqlPlanner;
@@ -136,9 +137,8 @@ final class SchemaExecutor {
     QueryPlan plan =
         planner.planAsWritten(SqlText.parse(""), MysqlPlanner.selecting(constant), context);
     if (!plan.resolved().deterministic()
-        || plan.resolved()
-            .expressions()
-            .exists(value -> value.exists(ParameterSlot.class::isInstance))) {
+        || PlanTrees.expressions(plan.optimized()).stream()
+            .anyMatch(ParameterSlot.class::isInstance)) {
       throw MySqlExpressions.unsupported(
           "a function that depends on chance, the time or the session");
     }

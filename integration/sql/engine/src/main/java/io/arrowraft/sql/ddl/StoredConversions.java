@@ -7,6 +7,8 @@ import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.sql.syntax.Expr;
 import io.arrowraft.sql.text.SqlValue;
+import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionTypes;
 import io.arrowraft.table.IntervalType;
@@ -15,6 +17,7 @@ import io.arrowraft.table.RowExpression.Constant;
 import io.arrowraft.table.RowOperator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 
@@ -22,7 +25,7 @@ import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
  * MySQL's implicit conversions within a stored expression. A string that is not a number fails the
  * write, as in strict mode.
  */
-record StoredConversions(SchemaExecutor schemas) {
+record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
   /** NULL, until a conversion gives it a type. */
   static final RowExpression NULL = new Constant(DataType.STRING, Optional.empty());
 
@@ -84,7 +87,21 @@ record StoredConversions(SchemaExecutor schemas) {
         : as(digits(value), DataType.DOUBLE);
   }
 
+  /** Returns whether a value is a column with some declared type, or a choice that has one. */
+  boolean isDeclared(RowExpression value, Predicate<DeclaredType> test) {
+    if (value instanceof RowExpression.Call choice && choice.operator() == RowOperator.CASE) {
+      return choice.arguments().stream().anyMatch(part -> isDeclared(part, test));
+    }
+    return value instanceof RowExpression.Reference used
+        && columns.stream()
+            .anyMatch(
+                column -> column.id() == used.columnId() && test.test(DeclaredType.of(column)));
+  }
+
   private RowExpression digits(RowExpression value) {
+    if (isDeclared(value, DeclaredType::hasMembers)) {
+      throw unsupported("the number of an ENUM or a SET", "Compare it with a string.");
+    }
     if (!type(value).equals(DataType.STRING) && !type(value).equals(DataType.VARIANT)) {
       throw unsupported("the conversion of a " + type(value).sql() + " to a number");
     }
@@ -126,6 +143,9 @@ record StoredConversions(SchemaExecutor schemas) {
       return call(RowOperator.JSON_TEXT, value);
     } else if (type.equals(DataType.BOOLEAN)) {
       return number(value).cast(DataType.STRING);
+    } else if (isDeclared(value, DeclaredType::zerofill)) {
+      throw unsupported(
+          "the conversion of a ZEROFILL column to a string", "Use lpad(column + 0, width, '0').");
     } else if (type instanceof DataType.Decimal
         && value
             .nodes()

@@ -57,10 +57,10 @@ record StoredFunctions(
 
   private RowExpression stringFunction() {
     return switch (name) {
-      case "concat", "concat_ws", "lower", "upper", "trim", "ltrim", "rtrim", "replace", "instr" ->
+      case "concat", "concat_ws", "trim", "ltrim", "rtrim", "replace", "instr" ->
           apply(sameName(), "s");
-      case "lcase" -> apply(RowOperator.LOWER, "s");
-      case "ucase" -> apply(RowOperator.UPPER, "s");
+      case "lower", "lcase" -> apply(RowOperator.SIMPLE_LOWER, "s");
+      case "upper", "ucase" -> apply(RowOperator.SIMPLE_UPPER, "s");
       case "char_length", "character_length" -> apply(RowOperator.LENGTH, "b");
       case "length", "octet_length" -> apply(RowOperator.OCTET_LENGTH, "b");
       case "md5", "sha2" -> apply(sameName(), "b*");

@@ -33,6 +33,18 @@ sealed interface TableElement {
       return declared.orElseGet(() -> DeclaredType.closestTo(type));
     }
 
+    /** Returns this column, or a column of bytes if it has or inherits the character set binary. */
+    ColumnSpec inheriting(String ofTable) {
+      if (!attributes.collation().orElse(ofTable).equals(MysqlCollations.OF_BYTES)
+          || declared.filter(own -> own.isText() && !own.hasMembers()).isEmpty()) {
+        return this;
+      }
+      String bytes = declared.get().name().replace("char", "binary").replace("text", "blob");
+      DeclaredType binary = DeclaredType.named(bytes, declared.get().arguments().toArray());
+      return new ColumnSpec(
+          name, binary.sparkType().orElseThrow(), Optional.of(binary), attributes);
+    }
+
     /** Returns the edits that give the column what Spark's column definitions cannot express. */
     List<SchemaEdit> edits(ZoneId zone) {
       DeclaredType closest = DeclaredType.closestTo(type);
@@ -63,7 +75,7 @@ sealed interface TableElement {
     Optional<CheckSpec> rangeCheck() {
       return declared
           .flatMap(own -> own.rangeCheck(name))
-          .map(sql -> new CheckSpec(Optional.of(DeclaredType.rangeCheckName(name)), sql, true));
+          .map(sql -> new CheckSpec(DeclaredType.rangeCheckName(name), sql));
     }
   }
 
@@ -91,8 +103,7 @@ sealed interface TableElement {
       implements TableElement {}
 
   /** The check of a type's range, in Spark SQL. */
-  record CheckSpec(Optional<String> name, String condition, boolean enforced)
-      implements TableElement {}
+  record CheckSpec(String name, String condition) implements TableElement {}
 
   /**
    * A foreign key.

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.ExpressionLimits;
@@ -9,6 +10,7 @@ import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.metadata.SystemTables;
 import io.arrowraft.sql.metadata.ViewText;
 import io.arrowraft.sql.plan.ParameterSlot;
+import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.syntax.Query;
 import io.arrowraft.sql.text.Dialect;
@@ -120,7 +122,13 @@ record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String
       new LimitedParser().parseQuery(sql);
       QueryPlan spark = schemas.planAsWritten(SqlText.parse(sql, Dialect.SPARK));
       return Optional.of(new ViewQuery(sql, Optional.of(query.source()), plan, names(spark)))
-          .filter(same -> spark.optimized().sameResult(plan.optimized()));
+          .filter(
+              same ->
+                  spark
+                      .optimized()
+                      .sameResult(
+                          PlanTrees.transformExpressions(
+                              plan.optimized(), CollationCalls::withSparkCase)));
     } catch (Exception rejected) { // Catalyst's exceptions are checked, but not declared.
       if (rejected instanceof ArrowraftException failure) {
         throw failure;
@@ -283,6 +291,6 @@ record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String
     }
     return node instanceof ParameterSlot && node.dataType() instanceof TimestampType
         ? new CurrentTimestamp()
-        : node;
+        : CollationCalls.withSparkCase(node);
   }
 }

@@ -62,8 +62,8 @@ import scala.Option;
 
 /** MySQL's conversions between types. The operands must be resolved. */
 final class Conversions {
-  private static final DecimalType DATE_NUMBER = new DecimalType(14, 0);
-  private static final DecimalType TIME_NUMBER = new DecimalType(20, 6);
+  /** The digits of YYYYMMDDhhmmss. */
+  private static final int DATETIME_DIGITS = 14;
 
   /** Every number with this many digits is a BIGINT. */
   static final int BIGINT_DIGITS = 18;
@@ -85,15 +85,20 @@ final class Conversions {
       String method = value.dataType() instanceof FloatType ? "floatText" : "doubleText";
       return invoke(MysqlNumbers.class, method, STRING, value);
     } else if (isTimestamp(value)) {
-      return invoke(MysqlDateText.class, "datetimeText", STRING, datetime(value));
+      return invoke(
+          MysqlDateText.class, "datetimeText", STRING, datetime(value), shownDigits(value));
     } else if (isTime(value)) {
-      return invoke(MysqlDateText.class, "timeText", STRING, value);
+      return invoke(MysqlDateText.class, "timeText", STRING, value, shownDigits(value));
     } else if (isJson(value)) {
       return invoke(MysqlJson.class, "text", STRING, value);
     } else if (isBinary(value)) {
       return invoke(MysqlStrings.class, "decode", STRING, value);
     }
     return cast(value, STRING);
+  }
+
+  private static Expression shownDigits(Expression time) {
+    return literal(FractionDigits.of(time).orElse(0));
   }
 
   static Expression bytes(Expression value) {
@@ -107,7 +112,7 @@ final class Conversions {
 
   /** Converts to an operand of arithmetic: INT, BIGINT, DECIMAL or DOUBLE. */
   static Expression number(Expression given) {
-    Expression value = DeclaredColumns.numbered(given);
+    Expression value = DeclaredColumns.numberedChoice(given);
     if (isDecimal(value) || value.dataType() instanceof LongType) {
       return Decimals.precise(value);
     } else if (isInteger(value) || isBoolean(value) || isUntyped(value)) {
@@ -126,8 +131,8 @@ final class Conversions {
   }
 
   private static Expression temporalNumber(Expression value) {
-    boolean whole = DeclaredColumns.hasWholeSeconds(value);
-    DecimalType type = whole ? DATE_NUMBER : TIME_NUMBER;
+    int scale = FractionDigits.of(value).orElse(FractionDigits.MAX);
+    DecimalType type = new DecimalType(DATETIME_DIGITS + scale, scale);
     Expression number =
         invoke(
             MysqlConversions.class,
@@ -136,12 +141,12 @@ final class Conversions {
             text(value),
             literal(type.precision()),
             literal(type.scale()));
-    return whole ? cast(number, BIGINT) : number;
+    return scale == 0 ? cast(number, BIGINT) : number;
   }
 
   /** Converts to a decimal, as {@code CAST} does. */
   static Expression decimal(Expression given, DecimalType type) {
-    Expression value = DeclaredColumns.numbered(given);
+    Expression value = DeclaredColumns.numberedChoice(given);
     return isString(value) || isJson(value)
         ? lenient(
             MysqlConversions.class,
@@ -168,7 +173,7 @@ final class Conversions {
 
   /** Returns the 64 bits of the nearest signed or unsigned integer. */
   static Expression integer(Expression given, boolean unsigned) {
-    Expression value = DeclaredColumns.numbered(given);
+    Expression value = DeclaredColumns.numberedChoice(given);
     if (isString(value)) {
       return lenient(MysqlConversions.class, "toBits", BIGINT, value);
     } else if (isJson(value)) {
@@ -332,8 +337,11 @@ final class Conversions {
     } else if (typed.stream().allMatch(Terms::isDateOrTimestamp)) {
       conversion = Conversions::datetime;
     } else {
+      // An ENUM remains one, because a choice can return its number.
       conversion =
-          typed.stream().anyMatch(Terms::isBinary) ? Conversions::bytes : Conversions::text;
+          typed.stream().anyMatch(Terms::isBinary)
+              ? Conversions::bytes
+              : branch -> isString(branch) ? branch : text(branch);
     }
     return branches.stream().map(conversion).toList();
   }

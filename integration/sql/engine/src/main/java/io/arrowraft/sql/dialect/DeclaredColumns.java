@@ -5,7 +5,6 @@ import static io.arrowraft.sql.dialect.Terms.STRING;
 import static io.arrowraft.sql.dialect.Terms.cast;
 import static io.arrowraft.sql.dialect.Terms.invoke;
 import static io.arrowraft.sql.dialect.Terms.isBoolean;
-import static io.arrowraft.sql.dialect.Terms.isDate;
 import static io.arrowraft.sql.dialect.Terms.isDateOrTimestamp;
 import static io.arrowraft.sql.dialect.Terms.isInteger;
 import static io.arrowraft.sql.dialect.Terms.isTime;
@@ -23,9 +22,11 @@ import io.arrowraft.sql.type.ZeroDates;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.apache.spark.sql.catalyst.expressions.Abs;
 import org.apache.spark.sql.catalyst.expressions.ArrayPosition;
 import org.apache.spark.sql.catalyst.expressions.BitwiseAnd;
+import org.apache.spark.sql.catalyst.expressions.CaseWhen;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.CurrentDate;
@@ -49,11 +50,10 @@ import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DateType;
 import org.apache.spark.sql.types.TimestampType;
-import scala.Option;
 
 /**
  * The expressions for values that mean more than their Spark type says: the members of an ENUM or a
- * SET, numbers with a display format, unsigned integers, times without a fraction, and zero dates.
+ * SET, numbers with a display format, unsigned integers, and zero dates.
  */
 final class DeclaredColumns {
   static final String NON_NEGATIVE = "nonNegative";
@@ -77,6 +77,24 @@ final class DeclaredColumns {
             literal(String.join(",", type.members())));
   }
 
+  /** Like {@link #numbered}, but also for a choice that can return an ENUM or SET column. */
+  static Expression numberedChoice(Expression value) {
+    return choosesMember(value)
+        ? value.mapChildren(part -> Terms.isString(part) ? Conversions.real(part) : part)
+        : numbered(value);
+  }
+
+  private static boolean choosesMember(Expression value) {
+    return (value instanceof If || value instanceof CaseWhen)
+        && Terms.isString(value)
+        && value
+            .children()
+            .exists(
+                part ->
+                    choosesMember(part)
+                        || DeclaredType.of(part).filter(DeclaredType::hasMembers).isPresent());
+  }
+
   /** Returns the string of a column that declares how its numbers are printed, or null. */
   static Expression displayed(Expression value) {
     NumberDisplay display = DeclaredType.of(value).flatMap(DeclaredType::display).orElse(null);
@@ -98,7 +116,7 @@ final class DeclaredColumns {
   static Expression plain(Expression value) {
     return DeclaredType.of(value).isEmpty() && derivedType(value).isEmpty()
         ? value
-        : new Cast(value, value.dataType(), Option.apply(sessionZone()));
+        : Terms.copy(value);
   }
 
   /** Returns what later operators must know about a computed value when it becomes a column. */
@@ -106,13 +124,20 @@ final class DeclaredColumns {
     if (isUnsignedInteger(value)) {
       return Optional.of(UNSIGNED);
     }
-    return (isTimestamp(value) || isTime(value)) && hasWholeSeconds(value)
-        ? Optional.of(DeclaredType.named(DeclaredType.closestTo(value.dataType()).name()))
-        : Optional.empty();
+    OptionalInt digits =
+        isTimestamp(value) || isTime(value) ? FractionDigits.of(value) : OptionalInt.empty();
+    if (digits.isEmpty()) {
+      return Optional.empty();
+    }
+    String name = DeclaredType.closestTo(value.dataType()).name();
+    return Optional.of(
+        digits.getAsInt() == 0
+            ? DeclaredType.named(name)
+            : DeclaredType.named(name, digits.getAsInt()));
   }
 
   /** Returns the column or other operand from which an aggregate or a subquery takes its value. */
-  private static Expression origin(Expression value) {
+  static Expression origin(Expression value) {
     if (value instanceof AggregateExpression
         || value instanceof WindowExpression
         || value instanceof Max
@@ -152,13 +177,6 @@ final class DeclaredColumns {
   /** Makes a BIGINT unsigned. It fails if it is negative. */
   static Expression nonNegative(Expression value) {
     return invoke(MysqlOperators.class, NON_NEGATIVE, BIGINT, value);
-  }
-
-  /** Returns whether the type of a date or time has no fractional digits. */
-  static boolean hasWholeSeconds(Expression value) {
-    return isDate(value)
-        || (value instanceof Cast clock && clock.child() instanceof TruncTimestamp)
-        || DeclaredType.of(origin(value)).filter(DeclaredType::hasWholeSeconds).isPresent();
   }
 
   /** Casts between dates and timestamps. A zero date remains one in every time zone. */

@@ -7,6 +7,8 @@ import static io.arrowraft.sql.dialect.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.dialect.Terms.isBinary;
 import static io.arrowraft.sql.dialect.Terms.literal;
 
+import io.arrowraft.sql.collation.name.MysqlCollations;
+import io.arrowraft.sql.dialect.runtime.MysqlEncodings;
 import io.arrowraft.sql.error.SqlError;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +49,11 @@ final class FunctionTable {
       return position < size() ? get(position) : literal(absent);
     }
 
-    /** Returns an argument as a string in which the function counts or searches characters. */
+    Expression string(int position) {
+      return text(get(position));
+    }
+
+    /** Like {@link #string}, for a function that has no meaning for a binary string. */
     Expression characters(int position) {
       if (isBinary(get(position))) {
         throw SqlError.UNSUPPORTED.exception(
@@ -99,6 +105,38 @@ final class FunctionTable {
             return body.apply(call);
           });
     }
+  }
+
+  /**
+   * Defines functions that count or search characters. If the argument at {@code subject} is a
+   * binary string, the body receives all strings with one character for each byte.
+   */
+  void defineOnStrings(
+      String names, int min, int max, int subject, Function<CallArguments, Expression> body) {
+    define(
+        names,
+        min,
+        max,
+        call -> {
+          if (!isBinary(call.get(subject))) {
+            return body.apply(call);
+          }
+          Expression result =
+              body.apply(
+                  new CallArguments(call.function(), call.from(0, FunctionTable::byteCharacters)));
+          return Terms.isString(result)
+              ? Terms.invoke(MysqlEncodings.class, "characterBytes", Terms.BINARY, result)
+              : result;
+        });
+  }
+
+  private static Expression byteCharacters(Expression value) {
+    return isBinary(value) || Terms.isString(value) || Terms.isJson(value)
+        ? MysqlCollations.collate(
+            Terms.invoke(
+                MysqlEncodings.class, "byteCharacters", Terms.STRING, Conversions.bytes(value)),
+            MysqlCollations.BINARY)
+        : value;
   }
 
   /** Defines functions with one argument. */

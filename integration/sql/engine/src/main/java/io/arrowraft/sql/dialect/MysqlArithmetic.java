@@ -35,6 +35,7 @@ import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
 import io.arrowraft.sql.dialect.runtime.MysqlOperators;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.sql.type.DeclaredType;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -325,7 +326,10 @@ final class MysqlArithmetic {
   /** Spark's {@code ceil} and {@code floor} clamp a double to the range of a BIGINT. */
   private static Expression toInteger(String function, Expression number) {
     if (isInteger(number)) {
-      return number;
+      // The result of a function has no ZEROFILL.
+      return DeclaredType.of(number).flatMap(DeclaredType::display).isEmpty()
+          ? number
+          : new Round(number);
     }
     if (!isDecimal(number)) {
       return invoke(MysqlNumbers.class, function, DOUBLE, number);

@@ -42,6 +42,7 @@ import io.arrowraft.sql.dialect.runtime.MysqlConversions;
 import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.type.DeclaredType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -121,9 +122,10 @@ final class MysqlComparisons {
 
   static void define(FunctionTable table) {
     for (Operator operator : Operator.values()) {
-      table.defineInternal(operator.symbol, 2, 2, a -> compare(operator, a.get(0), a.get(1)));
+      table.defineInternal(operator.symbol, 2, 2, a -> compareYears(operator, a.get(0), a.get(1)));
     }
-    table.defineInternal("<>", 2, 2, a -> new Not(equal(a.get(0), a.get(1))));
+    table.defineInternal(
+        "<>", 2, 2, a -> new Not(compareYears(Operator.EQUAL, a.get(0), a.get(1))));
     table.defineInternal("not", 1, 1, a -> new Not(truth(a.get(0))));
     table.defineInternal("truth", 1, 1, a -> truth(a.get(0)));
     table.defineInternal("xor", 2, 2, a -> new Not(new EqualTo(truth(a.get(0)), truth(a.get(1)))));
@@ -160,6 +162,23 @@ final class MysqlComparisons {
 
   private static Expression compare(Operator operator, Expression left, Expression right) {
     return comparePrecise(operator, Decimals.precise(left), Decimals.precise(right));
+  }
+
+  /**
+   * Like {@link #compare}, but a constant from 1 to 99 is a year if the other operand is a YEAR.
+   */
+  private static Expression compareYears(Operator operator, Expression left, Expression right) {
+    return compare(operator, asYear(left, right), asYear(right, left));
+  }
+
+  private static Expression asYear(Expression value, Expression other) {
+    if (DeclaredType.of(other).filter(type -> type.name().equals("year")).isEmpty()
+        || !isConstant(value)) {
+      return value;
+    }
+    Expression year =
+        invoke(MysqlDates.class, "fullYear", INT, cast(Conversions.integer(value), INT));
+    return ifElse(between(number(value), literal(1), literal(99)), List.of(year, value));
   }
 
   private static Expression comparePrecise(Operator operator, Expression left, Expression right) {
@@ -335,8 +354,8 @@ final class MysqlComparisons {
       return between(number(value), number(low), number(high));
     }
     return new And(
-        compare(Operator.GREATER_OR_EQUAL, value, low),
-        compare(Operator.LESS_OR_EQUAL, value, high));
+        compareYears(Operator.GREATER_OR_EQUAL, value, low),
+        compareYears(Operator.LESS_OR_EQUAL, value, high));
   }
 
   private static Expression in(Expression value, List<Expression> candidates) {

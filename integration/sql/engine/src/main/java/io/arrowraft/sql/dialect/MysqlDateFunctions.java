@@ -17,6 +17,7 @@ import static io.arrowraft.sql.dialect.Terms.BIGINT;
 import static io.arrowraft.sql.dialect.Terms.DATE;
 import static io.arrowraft.sql.dialect.Terms.DATETIME;
 import static io.arrowraft.sql.dialect.Terms.INT;
+import static io.arrowraft.sql.dialect.Terms.INVALID_VALUE;
 import static io.arrowraft.sql.dialect.Terms.STRING;
 import static io.arrowraft.sql.dialect.Terms.TIME;
 import static io.arrowraft.sql.dialect.Terms.cast;
@@ -29,7 +30,9 @@ import static io.arrowraft.sql.dialect.Terms.isTimestamp;
 import static io.arrowraft.sql.dialect.Terms.isUntyped;
 import static io.arrowraft.sql.dialect.Terms.lenient;
 import static io.arrowraft.sql.dialect.Terms.literal;
+import static io.arrowraft.sql.dialect.Terms.nullOf;
 import static io.arrowraft.sql.dialect.Terms.sessionZone;
+import static io.arrowraft.sql.dialect.Terms.severity;
 
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
 import io.arrowraft.sql.dialect.runtime.MysqlConversions;
@@ -38,6 +41,10 @@ import io.arrowraft.sql.dialect.runtime.MysqlDateText;
 import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.dialect.runtime.MysqlSleep;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.sql.limit.ExpressionLimits;
+import io.arrowraft.sql.type.ZeroDates;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Add;
@@ -45,9 +52,13 @@ import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.CurrentTimestamp;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GreaterThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.LessThan;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
 import org.apache.spark.sql.catalyst.expressions.MultiplyDTInterval;
+import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.expressions.TruncTimestamp;
 import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
 import org.apache.spark.sql.catalyst.expressions.UnixSeconds;
@@ -77,6 +88,8 @@ final class MysqlDateFunctions {
       new DayTimeIntervalType(DayTimeIntervalType.SECOND(), DayTimeIntervalType.SECOND());
   private static final DecimalType DECIMAL_SECONDS = new DecimalType(20, 6);
 
+  private static final LocalDate YEAR_AFTER_LAST = LocalDate.of(10_000, 1, 1);
+
   private MysqlDateFunctions() {}
 
   static void define(FunctionTable table) {
@@ -93,10 +106,16 @@ final class MysqlDateFunctions {
 
   private static void defineClock(FunctionTable table) {
     table.define(
-        "now current_timestamp localtime localtimestamp sysdate",
+        "now current_timestamp localtime localtimestamp", 0, 1, a -> clock(sessionZone(), a));
+    table.define(
+        "sysdate",
         0,
         1,
-        a -> clock(sessionZone(), a));
+        a -> {
+          Expression now =
+              invoke(MysqlDates.class, "systemTime", DataTypes.TimestampType, false, List.of());
+          return call("truncateFraction", DATETIME, cast(now, DATETIME), integer(a.get(0, 0)));
+        });
     table.define("utc_timestamp", 0, 1, a -> clock("UTC", a));
     table.define("utc_date", 0, 0, a -> date(clock("UTC", a)));
     table.define("curtime current_time", 0, 1, a -> time(clock(sessionZone(), a)));
@@ -237,9 +256,9 @@ final class MysqlDateFunctions {
     } else if (isInterval(value) || interval.dataType() instanceof CalendarIntervalType) {
       return new Add(value, signed);
     } else if (isDate(value) && wholeDays) {
-      return new Add(nonZero(value), signed);
+      return new Add(shiftable(value, signed), signed);
     } else if (isDateOrTimestamp(value) || isUntyped(value)) {
-      return new Add(nonZero(datetime(value)), signed);
+      return new Add(shiftable(datetime(value), signed), signed);
     }
     // MySQL returns a string here, with a time only if the operands have one.
     return lenient(
@@ -253,13 +272,41 @@ final class MysqlDateFunctions {
         literal(sessionZone()));
   }
 
+  /**
+   * Returns NULL for a date that is zero, or that an interval would move out of the years 0 to
+   * 9999. In strict mode the latter fails when it is stored. Spark SQL can express the result.
+   */
+  private static Expression shiftable(Expression date, Expression interval) {
+    if (severity(INVALID_VALUE) == Warnings.FAIL
+        || !date.deterministic()
+        || !interval.deterministic()) {
+      return nonZero(date);
+    }
+    Expression late =
+        new GreaterThanOrEqual(date, before(YEAR_AFTER_LAST, interval, date.dataType()));
+    Expression early = new LessThan(date, before(ZeroDates.DATE, interval, date.dataType()));
+    long sign =
+        interval.foldable()
+                && ExpressionLimits.applyEverywhere(MysqlFunctions.resolve("INTERVAL", interval))
+                        .eval(null)
+                    instanceof Number length
+            ? length.longValue()
+            : 0;
+    Expression outside = sign > 0 ? late : sign < 0 ? early : new Or(early, late);
+    return new If(outside, nullOf(date.dataType()), sign < 0 ? date : nonZero(date));
+  }
+
+  private static Expression before(LocalDate day, Expression interval, DataType type) {
+    return new Add(cast(literal(day), type), new UnaryMinus(interval));
+  }
+
   private static void defineConversions(FunctionTable table) {
     table.define("date", Conversions::date);
     table.define(
         "timestamp",
         1,
         2,
-        a -> a.size() == 1 ? datetime(a.get(0)) : new Add(datetime(a.get(0)), time(a.get(1))));
+        a -> a.size() == 1 ? datetime(a.get(0)) : shift(datetime(a.get(0)), time(a.get(1)), false));
     table.define("date_format", 2, 2, a -> format(datetime(a.get(0)), a.get(1)));
     table.define("str_to_date", 2, 2, MysqlDateFunctions::parse);
     table.define("unix_timestamp", 0, 1, MysqlDateFunctions::unixTimestamp);
@@ -325,12 +372,16 @@ final class MysqlDateFunctions {
             ? convert(call.get(0), DataTypes.TimestampType)
             : parsedDatetime("toDatetime", call.get(0), DataTypes.TimestampType);
     Expression seconds = call("toUnixTime", DECIMAL_SECONDS, instant);
-    boolean whole =
-        DeclaredColumns.hasWholeSeconds(call.get(0))
-            || (instant.foldable()
-                && instant.eval(null) instanceof Long micros
-                && micros % 1_000_000 == 0);
-    return whole ? cast(seconds, BIGINT) : seconds;
+    int scale =
+        FractionDigits.of(call.get(0))
+            .orElseGet(
+                () ->
+                    instant.foldable()
+                            && instant.eval(null) instanceof Long micros
+                            && micros % 1_000_000 == 0
+                        ? 0
+                        : FractionDigits.MAX);
+    return cast(seconds, scale == 0 ? BIGINT : new DecimalType(DECIMAL_SECONDS.precision(), scale));
   }
 
   private static Expression clamped(Expression time) {

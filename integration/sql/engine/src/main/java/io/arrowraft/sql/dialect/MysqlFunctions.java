@@ -11,6 +11,7 @@ import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.type.DeclaredType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.analysis.BinaryArithmeticWithDatetimeResolver$;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
 import org.apache.spark.sql.catalyst.expressions.Add;
+import org.apache.spark.sql.catalyst.expressions.Ascending$;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.Divide;
@@ -28,6 +30,7 @@ import org.apache.spark.sql.catalyst.expressions.Generator;
 import org.apache.spark.sql.catalyst.expressions.HigherOrderFunction;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
 import org.apache.spark.sql.catalyst.expressions.OrderUtils;
 import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
@@ -66,7 +69,9 @@ public final class MysqlFunctions {
       throw SqlError.UNSUPPORTED.exception(
           "The function %s requires Spark's dialect. Run SET arrowraft_dialect = 'spark'.", name);
     }
-    return call instanceof WindowFunction ? call : resolve(name, call);
+    return call instanceof WindowFunction
+        ? call
+        : FractionDigits.record(name, arguments, resolve(name, call));
   }
 
   /** Applies an operator, such as {@code =}. */
@@ -100,11 +105,9 @@ public final class MysqlFunctions {
       return call;
     } else if (!call.exists(AggregateFunction.class::isInstance)) {
       throw SqlError.SYNTAX.exception("%s is neither an aggregate nor a window function.", name);
-    } else if (distinct
-        && order.stream().anyMatch(key -> Trees.indexOf(key.child(), arguments) < 0)) {
-      throw SqlError.UNSUPPORTED.exception(
-          "GROUP_CONCAT with DISTINCT can sort only by its own arguments.");
     }
+    List<SortOrder> keys =
+        distinct && call instanceof ListAgg ? distinctOrder(arguments, order) : order;
     return call.transformUp(
         everywhere(
             node -> {
@@ -112,10 +115,31 @@ public final class MysqlFunctions {
                 return node;
               }
               Expression sorted =
-                  order.isEmpty() ? node : ((ListAgg) node).withOrderingWithinGroup(seq(order));
+                  keys.isEmpty() ? node : ((ListAgg) node).withOrderingWithinGroup(seq(keys));
               return ((AggregateFunction) resolve(name, sorted))
                   .toAggregateExpression(distinct, Option.empty());
             }));
+  }
+
+  /**
+   * {@code DISTINCT} also compares the sort keys. With all arguments among them, it distinguishes
+   * (1, 23) from (12, 3). The last argument is the separator.
+   */
+  private static List<SortOrder> distinctOrder(List<Expression> arguments, List<SortOrder> order) {
+    List<Expression> parts =
+        arguments.subList(0, arguments.size() - 1).stream().map(MysqlFunctions::sortKey).toList();
+    if (order.stream().anyMatch(key -> Trees.indexOf(key.child(), parts) < 0)) {
+      throw SqlError.UNSUPPORTED.exception(
+          "GROUP_CONCAT with DISTINCT can sort only by its own arguments.");
+    }
+    List<SortOrder> keys = new ArrayList<>(order);
+    if (parts.size() > 1) {
+      parts.forEach(
+          part ->
+              keys.add(
+                  new SortOrder(part, Ascending$.MODULE$, NullsFirst$.MODULE$, seq(List.of()))));
+    }
+    return keys;
   }
 
   /**
@@ -186,6 +210,13 @@ public final class MysqlFunctions {
         : DeclaredColumns.numbered(value);
   }
 
+  /** Converts a value for a user variable, which holds dates, times and JSON as strings. */
+  public static Expression forVariable(Expression value) {
+    return Terms.isDateOrTimestamp(value) || Terms.isTime(value) || Terms.isJson(value)
+        ? Conversions.text(value)
+        : value;
+  }
+
   /** Converts a value to a type, as for storage in a column. */
   public static Expression assign(Expression value, DataType type) {
     return operator("assign", value, Terms.nullOf(type));
@@ -193,11 +224,13 @@ public final class MysqlFunctions {
 
   /** Converts the values that one column of a set operation combines to their common type. */
   public static List<Expression> unify(List<Expression> values) {
-    return values.stream().map(Expression::dataType).distinct().count() == 1
-        ? values.stream().map(DeclaredColumns::plain).toList()
-        : list(resolve("UNION", new Coalesce(seq(Conversions.unify(values)))).children()).stream()
-            .map(DeclaredColumns::plain)
-            .toList();
+    List<Expression> converted =
+        values.stream().map(Expression::dataType).distinct().count() == 1
+            ? values
+            : list(resolve("UNION", new Coalesce(seq(Conversions.unify(values)))).children());
+    return converted.stream()
+        .map(value -> FractionDigits.shared(DeclaredColumns.plain(value), values))
+        .toList();
   }
 
   /** Returns a value that Catalyst can group by, and that is equal exactly if the given one is. */

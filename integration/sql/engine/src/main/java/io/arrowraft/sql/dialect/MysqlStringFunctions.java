@@ -27,6 +27,7 @@ import static io.arrowraft.sql.dialect.Terms.isString;
 import static io.arrowraft.sql.dialect.Terms.lenient;
 import static io.arrowraft.sql.dialect.Terms.literal;
 
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
 import io.arrowraft.sql.dialect.runtime.MysqlEncodings;
@@ -34,13 +35,16 @@ import io.arrowraft.sql.dialect.runtime.MysqlMatches;
 import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
 import io.arrowraft.sql.dialect.runtime.MysqlStrings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.type.DeclaredType;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.Concat;
 import org.apache.spark.sql.catalyst.expressions.ConcatWs;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GetArrayItem;
 import org.apache.spark.sql.catalyst.expressions.Hex;
+import org.apache.spark.sql.catalyst.expressions.If;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.OctetLength;
 import org.apache.spark.sql.catalyst.expressions.RLike;
@@ -65,19 +69,23 @@ final class MysqlStringFunctions {
     defineAddresses(table);
     table.define("length octet_length", value -> new OctetLength(textOrBytes(value)));
     table.convertArguments("char_length character_length bit_length", 1, Conversions::textOrBytes);
-    table.define("upper ucase lower lcase", 1, 1, a -> spark(a.function(), a.characters(0)));
-    table.define("ltrim rtrim", 1, 1, a -> spark(a.function(), a.characters(0)));
-    table.define("trim", 1, 1, a -> spark("trim", a.characters(0)));
+    table.define(
+        "upper ucase", value -> isBinary(value) ? value : CollationCalls.inCase(text(value), true));
+    table.define(
+        "lower lcase",
+        value -> isBinary(value) ? value : CollationCalls.inCase(text(value), false));
+    table.defineOnStrings("ltrim rtrim trim", 1, 1, 0, a -> spark(a.function(), a.string(0)));
     // Spark removes any of the characters; MySQL removes repetitions of the whole string.
-    table.defineInternal(
-        "trim",
+    table.defineOnStrings(
+        INTERNAL_PREFIX + "trim",
         4,
         4,
-        a -> call("trim", STRING, a.characters(0), a.characters(1), a.get(2), a.get(3)));
-    table.define(
-        "reverse", 1, 1, a -> new Reverse(isNested(a.get(0)) ? a.get(0) : a.characters(0)));
-    table.define(
-        "replace", 3, 3, a -> spark("replace", a.characters(0), a.characters(1), a.characters(2)));
+        0,
+        a -> call("trim", STRING, a.string(0), a.string(1), a.get(2), a.get(3)));
+    table.defineOnStrings(
+        "reverse", 1, 1, 0, a -> new Reverse(isNested(a.get(0)) ? a.get(0) : a.string(0)));
+    table.defineOnStrings(
+        "replace", 3, 3, 0, a -> spark("replace", a.string(0), a.string(1), a.string(2)));
     table.define(
         "strcmp",
         2,
@@ -120,19 +128,21 @@ final class MysqlStringFunctions {
         ANY,
         a -> new ConcatWs(seq(a.from(0, value -> isNested(value) ? value : text(value)))));
     table.define("elt", 2, ANY, MysqlStringFunctions::elt);
-    table.define("repeat", 2, 2, a -> call("repeat", STRING, a.characters(0), integer(a.get(1))));
+    table.defineOnStrings(
+        "repeat", 2, 2, 0, a -> call("repeat", STRING, a.string(0), integer(a.get(1))));
     table.define("space", count -> call("repeat", STRING, literal(" "), integer(count)));
-    table.define(
+    table.defineOnStrings(
         "lpad rpad",
         3,
         3,
+        0,
         a ->
             call(
                 "pad",
                 STRING,
-                a.characters(0),
+                a.string(0),
                 integer(a.get(1)),
-                a.characters(2),
+                a.string(2),
                 literal(a.function().equals("lpad"))));
     table.define(
         "export_set",
@@ -195,33 +205,47 @@ final class MysqlStringFunctions {
     table.define("substring substr mid", 2, 3, MysqlStringFunctions::substring);
     table.define(
         "left", 2, 2, a -> new Substring(textOrBytes(a.get(0)), literal(1), position(a.get(1))));
-    table.define("right", 2, 2, a -> spark("right", a.characters(0), position(a.get(1))));
-    table.define(
+    table.defineOnStrings("right", 2, 2, 0, a -> spark("right", a.string(0), position(a.get(1))));
+    table.defineOnStrings(
         "substring_index",
         3,
         3,
-        a -> call("substringIndex", STRING, a.characters(0), a.characters(1), integer(a.get(2))));
-    table.define(
+        0,
+        a -> call("substringIndex", STRING, a.string(0), a.string(1), integer(a.get(2))));
+    table.defineOnStrings(
         "locate position",
         2,
         3,
-        a -> call("locate", INT, a.characters(0), a.characters(1), integer(a.get(2, 1))));
-    table.define(
-        "instr", 2, 2, a -> call("locate", INT, a.characters(1), a.characters(0), literal(1L)));
-    table.define(
-        "find_in_set", 2, 2, a -> call("findInSet", INT, a.characters(0), a.characters(1)));
-    table.define(
+        1,
+        a -> call("locate", INT, a.string(0), a.string(1), integer(a.get(2, 1))));
+    table.defineOnStrings(
+        "instr", 2, 2, 0, a -> call("locate", INT, a.string(1), a.string(0), literal(1L)));
+    table.define("find_in_set", 2, 2, a -> findInSet(operand(a.get(0), false), a.get(1)));
+    table.defineOnStrings(
         "insert",
         4,
         4,
+        0,
         a ->
-            call(
-                "insert",
-                STRING,
-                a.characters(0),
-                integer(a.get(1)),
-                integer(a.get(2)),
-                a.characters(3)));
+            call("insert", STRING, a.string(0), integer(a.get(1)), integer(a.get(2)), a.string(3)));
+  }
+
+  /** For a constant and a SET column, MySQL returns the position in the type. */
+  private static Expression findInSet(Expression sought, Expression set) {
+    Expression list = operand(set, false);
+    Expression found = call("findInSet", INT, sought, list);
+    DeclaredType type = DeclaredType.of(set).filter(each -> each.name().equals("set")).orElse(null);
+    if (type == null || !Terms.isConstant(sought)) {
+      return found;
+    }
+    // The empty substring gives the members the collation of the column.
+    Expression members =
+        concat(
+            List.of(
+                literal(String.join(",", type.members())),
+                new Substring(list, literal(1), literal(0))));
+    return new If(
+        new EqualTo(found, literal(0)), literal(0), call("findInSet", INT, sought, members));
   }
 
   private static Expression position(Expression value) {
@@ -241,7 +265,12 @@ final class MysqlStringFunctions {
 
   private static void defineEncodings(FunctionTable table) {
     table.define("ascii", value -> call("firstByte", INT, bytes(value)));
-    table.define("ord", 1, 1, a -> call("firstCharacter", BIGINT, a.characters(0)));
+    table.define(
+        "ord",
+        value ->
+            isBinary(value)
+                ? call("firstByte", INT, value)
+                : call("firstCharacter", BIGINT, text(value)));
     table.define(
         "char",
         1,
@@ -275,7 +304,7 @@ final class MysqlStringFunctions {
         "quote",
         1,
         1,
-        a -> new Coalesce(seq(List.of(call("quote", STRING, a.characters(0)), literal("NULL")))));
+        a -> new Coalesce(seq(List.of(call("quote", STRING, a.string(0)), literal("NULL")))));
     table.define("format", 2, 2, MysqlStringFunctions::format);
   }
 
@@ -390,9 +419,12 @@ final class MysqlStringFunctions {
       throw SqlError.INVALID_ARGUMENT.exception(
           "ESCAPE requires a constant with at most one character.");
     }
-    return escape.isEmpty()
-        ? new Like(value, spark("replace", pattern, literal("\\"), literal("\\\\")))
-        : new Like(value, pattern, escape.charAt(0));
+    Expression like =
+        escape.isEmpty()
+            ? new Like(value, spark("replace", pattern, literal("\\"), literal("\\\\")))
+            : new Like(value, pattern, escape.charAt(0));
+    like.setTagValue(MysqlCollations.ESCAPES_ANY_CHARACTER, true);
+    return like;
   }
 
   /** Returns an operand of a pattern match. A binary one makes the match ignore collations. */

@@ -102,6 +102,11 @@ final class Terms {
         : new Cast(value, type, Option.apply(sessionZone()), EvalMode.ANSI());
   }
 
+  /** Returns the same value as a new node, which has neither metadata nor tags. */
+  static Expression copy(Expression value) {
+    return new Cast(value, value.dataType(), Option.apply(sessionZone()));
+  }
+
   /** Calls a static method. The result is NULL if an argument is NULL. */
   static Expression invoke(Class<?> owner, String method, DataType type, Expression... arguments) {
     return invoke(owner, method, type, true, List.of(arguments));

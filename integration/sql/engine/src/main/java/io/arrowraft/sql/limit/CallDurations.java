@@ -111,7 +111,8 @@ final class CallDurations {
         || call instanceof SubstringIndex
         || method.equals("locate")
         || method.equals("contains")) {
-      return isCollated(call) ? COLLATED : BINARY_SEARCH;
+      // MySQL's locate takes its collation as a fourth argument.
+      return isCollated(call) || call.children().size() == 4 ? COLLATED : BINARY_SEARCH;
     } else if (call instanceof Levenshtein
         || call instanceof String2TrimExpression
         || call instanceof StringSplitSQL

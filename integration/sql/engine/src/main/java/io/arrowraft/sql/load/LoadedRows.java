@@ -12,6 +12,7 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
 import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -102,7 +103,7 @@ final class LoadedRows {
         begin(column.name(), columns);
         pieces.add(
             new Piece(
-                "DEFAULT",
+                withoutField(table, column),
                 column.isComputed() ? -1 : i,
                 SqlTable.valueTypeOf(column).equals(DataTypes.BinaryType)));
       }
@@ -112,6 +113,24 @@ final class LoadedRows {
       addValue(assignment.value(), inputs);
     }
     return columns.toString();
+  }
+
+  /**
+   * MySQL clears the default of a column that has no field: NULL stays, and a value becomes zero.
+   */
+  private static String withoutField(TableSchema table, Column column) {
+    DeclaredType type = DeclaredType.of(column);
+    if (column.isComputed() || table.identityOf(column).isPresent()) {
+      return "DEFAULT";
+    } else if (column.nullable()
+        && (column.defaultValue().isEmpty() || column.hasDefaultExpression())) {
+      return "NULL";
+    } else if (type.name().equals("timestamp") && !column.nullable()) {
+      return "NOW(" + type.timePrecision() + ")";
+    }
+    return type.length() != null
+        ? "''"
+        : type.name().equals("json") ? "'null'" : type.sparkType().isPresent() ? "0" : "DEFAULT";
   }
 
   private void begin(String column, StringJoiner columns) {

@@ -214,14 +214,11 @@ public record ColumnDescription(
         declared.name().equals("timestamp") && micros != ZeroDates.MICROS
             ? DateTimeUtils.fromUTCTime(micros, SQLConf.get().sessionLocalTimeZone())
             : micros;
-    String text =
-        (declared.name().equals("time")
-                ? MysqlDateText.timeText(micros)
-                : MysqlDateText.datetimeText(local))
-            .toString();
-    String full = text.contains(".") ? text : text + ".000000";
     int digits = declared.timePrecision();
-    return full.substring(0, full.indexOf('.') + (digits == 0 ? 0 : digits + 1));
+    return (declared.name().equals("time")
+            ? MysqlDateText.timeText(micros, digits)
+            : MysqlDateText.datetimeText(local, digits))
+        .toString();
   }
 
   /** Returns the default as {@code DESCRIBE} shows it, or null. */

@@ -28,7 +28,6 @@ import org.apache.spark.sql.catalyst.analysis.NoSuchViewException;
 import org.apache.spark.sql.catalyst.plans.logical.ShowCreateTable;
 import org.apache.spark.sql.connector.catalog.CatalogV2Util;
 import org.apache.spark.sql.execution.datasources.v2.ShowCreateV2ViewExec;
-import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import scala.jdk.javaapi.OptionConverters;
@@ -105,7 +104,7 @@ final class DefinitionReports {
           "CREATE ALGORITHM=UNDEFINED SQL SECURITY INVOKER VIEW %s (%s) %s"
               .formatted(
                   SqlQuoting.identifier(name.name()),
-                  SqlQuoting.identifiers(List.of(columnsOf(view.get()).fieldNames())),
+                  SqlQuoting.identifiers(List.of(ViewText.columns(view.get()).fieldNames())),
                   ViewText.mysql(view.get())
                       .map(sql -> "AS " + sql)
                       .orElse("LANGUAGE SPARK AS " + view.get().query()));
@@ -153,7 +152,7 @@ final class DefinitionReports {
             .formatted(
                 ifNotExists ? "/*!32312 IF NOT EXISTS*/ " : "",
                 SqlQuoting.identifier(name),
-                ColumnDescription.CHARACTER_SET,
+                MysqlCollations.characterSetOf(catalog.collationOf(name)),
                 catalog.collationOf(name));
     return TextResults.of(
         List.of("Database", "Create Database"), List.of(List.of(name, requoted(text))));
@@ -177,7 +176,7 @@ final class DefinitionReports {
     Optional<StructType> derived =
         InformationSchema.isNamed(name.namespace())
             ? SystemTables.find(name.namespace(), name.name()).map(SystemRelation::schema)
-            : catalog.view(name).map(DefinitionReports::columnsOf);
+            : catalog.view(name).map(ViewText::columns);
     if (derived.isPresent()) {
       for (StructField field : derived.get().fields()) {
         rows.add(
@@ -213,10 +212,6 @@ final class DefinitionReports {
             .filter(property -> key.map(property.getKey()::equals).orElse(true))
             .map(property -> List.of(property.getKey(), property.getValue()))
             .toList());
-  }
-
-  static StructType columnsOf(ViewDefinition view) {
-    return (StructType) DataType.fromJson(view.columns());
   }
 
   private String requoted(String definition) {

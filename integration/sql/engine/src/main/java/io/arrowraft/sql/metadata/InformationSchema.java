@@ -39,9 +39,11 @@ public final class InformationSchema {
   static void schemata(CatalogScope scope, Rows rows) {
     Stream.concat(Stream.of(NAME), scope.namespaces().stream())
         .forEach(
-            name ->
-                rows.add(
-                    CATALOG, name, CHARACTER_SET, scope.catalog().collationOf(name), null, "NO"));
+            name -> {
+              String collation = scope.catalog().collationOf(name);
+              rows.add(
+                  CATALOG, name, MysqlCollations.characterSetOf(collation), collation, null, "NO");
+            });
   }
 
   static void tables(CatalogScope scope, Rows rows) {
@@ -117,8 +119,7 @@ public final class InformationSchema {
         .views()
         .forEach(
             (name, view) ->
-                columns(
-                    scope, rows, name, ColumnDescription.of(DefinitionReports.columnsOf(view))));
+                columns(scope, rows, name, ColumnDescription.of(ViewText.columns(view))));
   }
 
   private static void columns(
@@ -143,7 +144,7 @@ public final class InformationSchema {
           type.precision(),
           type.scale(),
           type.timePrecision(),
-          type.isText() ? CHARACTER_SET : null,
+          column.collation().map(MysqlCollations::characterSetOf).orElse(null),
           column.collation().orElse(null),
           type.sql(),
           column.key(),

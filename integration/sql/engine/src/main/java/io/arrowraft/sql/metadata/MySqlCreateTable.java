@@ -67,7 +67,7 @@ final class MySqlCreateTable {
             lines,
             InformationSchema.ENGINE,
             start > 1 ? " AUTO_INCREMENT=" + start : "",
-            ColumnDescription.CHARACTER_SET,
+            MysqlCollations.characterSetOf(collation),
             collation,
             comment == null ? "" : " COMMENT=" + SqlQuoting.string(comment));
   }

@@ -53,6 +53,7 @@ final class ServerRelations {
     collation(rows, "ascii_general_ci", 11, true, 1);
     collation(rows, "binary", 63, true, 1);
     collation(rows, "latin1_bin", 47, false, 1);
+    collation(rows, "latin1_swedish_ci", 8, true, 1);
     collation(rows, "utf8mb3_bin", 83, false, 1);
     collation(rows, "utf8mb3_general_ci", 33, true, 1);
     collation(rows, "utf8mb3_unicode_520_ci", 214, false, 8);

@@ -4,6 +4,8 @@ import io.arrowraft.catalog.view.ViewDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructType;
 
 /**
  * The two texts of a view. Its query is always Spark SQL. A view that was created in MySQL's
@@ -20,6 +22,11 @@ public final class ViewText {
 
   public static Optional<String> mysql(ViewDefinition view) {
     return Optional.ofNullable(view.settings().get(MYSQL));
+  }
+
+  /** Returns the columns that a view had when it was created. */
+  public static StructType columns(ViewDefinition view) {
+    return (StructType) DataType.fromJson(view.columns());
   }
 
   /**

@@ -31,7 +31,6 @@ final class LockingClauses {
   private static final String HINT = "ARROWRAFT_LOCK";
   private static final long WAIT = -1;
   private static final long SKIP_LOCKED = -2;
-  private static final long WAIT_SECONDS_MAX = Duration.ofDays(1).toSeconds();
 
   private LockingClauses() {}
 
@@ -81,10 +80,7 @@ final class LockingClauses {
     }
     long wait = in.accept("NOWAIT") ? 0 : in.accept("SKIP", "LOCKED") ? SKIP_LOCKED : WAIT;
     if (wait == WAIT && in.accept("WAIT")) {
-      wait = in.integer();
-      if (wait < 0 || wait > WAIT_SECONDS_MAX) {
-        throw in.error("WAIT requires 0 to " + WAIT_SECONDS_MAX + " seconds");
-      }
+      wait = in.waitSeconds();
     }
     StringBuilder hint = new StringBuilder("/*+ " + HINT + "('" + wait + "'");
     for (List<String> table : tables) {

@@ -43,7 +43,6 @@ import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DatetimeType;
 import org.apache.spark.sql.types.StringType;
-import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.Option;
 
@@ -175,8 +174,7 @@ public final class Planning {
     }
     QueryAnalysis.requireViewDepth(written, viewDepth);
     ViewDefinition definition = view.definition();
-    List<String> columns =
-        List.of(((StructType) DataType.fromJson(definition.columns())).fieldNames());
+    List<String> columns = List.of(ViewText.columns(definition).fieldNames());
     return ViewText.mysql(definition)
         .map(
             sql ->
@@ -279,7 +277,7 @@ public final class Planning {
     Limited optimized = catalyst.optimize(collated);
     weight += optimized.weight();
     return new QueryPlan(
-        analyzed, collated, optimized.plan(), ResultColumns.of(analyzed), relations.tables());
+        analyzed, collated, optimized.plan(), ResultColumns.of(analyzed), relations.tables(), 0);
   }
 
   private LogicalPlan collate(LogicalPlan analyzed, List<Expression> expressions) {

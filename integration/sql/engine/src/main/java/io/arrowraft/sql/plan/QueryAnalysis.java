@@ -64,7 +64,6 @@ import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.Option;
 import scala.collection.immutable.Seq;
@@ -278,7 +277,7 @@ final class QueryAnalysis {
     if (view.queryColumns().isEmpty() || mode.equals("EVOLUTION")) {
       return new Project(seq(new ArrayList<>(list(query.output()))), query);
     }
-    StructField[] declared = ((StructType) DataType.fromJson(view.columns())).fields();
+    StructField[] declared = ViewText.columns(view).fields();
     List<Attribute> unused = new ArrayList<>(list(query.output()));
     List<NamedExpression> columns = new ArrayList<>();
     for (int i = 0; i < declared.length; i++) {

@@ -5,6 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,8 @@ final class ResultColumns {
                     column.nullable(),
                     source(plan, column),
                     column.dataType() instanceof DecimalType
-                        && MysqlFunctions.isUnsigned(PlanTrees.definition(plan, column))))
+                        && MysqlFunctions.isUnsigned(PlanTrees.definition(plan, column)),
+                    DeclaredType.of(column).map(DeclaredType::timePrecision).orElse(0)))
         .toList();
   }
 

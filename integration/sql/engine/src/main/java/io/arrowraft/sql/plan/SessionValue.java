@@ -1,5 +1,6 @@
 package io.arrowraft.sql.plan;
 
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
@@ -58,7 +59,13 @@ enum SessionValue {
       case CONNECTION_ID -> session.id();
       case LAST_INSERT_ID -> session.lastInsertId();
       case ROW_COUNT -> session.rowCount();
-      case FOUND_ROWS -> session.foundRows();
+      case FOUND_ROWS -> {
+        if (session.foundRows() < 0) {
+          throw SqlError.UNSUPPORTED.exception(
+              "FOUND_ROWS() is unknown, because OFFSET has skipped all rows of the previous query. Add SQL_CALC_FOUND_ROWS to that query.");
+        }
+        yield session.foundRows();
+      }
       case GROUP_CONCAT_MAX_LEN ->
           session.variable("@@group_concat_max_len").value() instanceof Long bytes
               ? bytes

@@ -10,11 +10,17 @@ import org.apache.spark.sql.types.DataType;
  * @param name the label that the client sees
  * @param source the table column that it returns unchanged, if any
  * @param unsigned whether it is a computed {@code BIGINT UNSIGNED}, whose type is a decimal
+ * @param fractionDigits the least number of fractional digits with which a computed time is shown
  */
 public record ResultColumn(
-    String name, DataType type, boolean nullable, Optional<Source> source, boolean unsigned) {
+    String name,
+    DataType type,
+    boolean nullable,
+    Optional<Source> source,
+    boolean unsigned,
+    int fractionDigits) {
   public ResultColumn(String name, DataType type, boolean nullable, Optional<Source> source) {
-    this(name, type, nullable, source, false);
+    this(name, type, nullable, source, false, 0);
   }
 
   /** A column of a table. */

@@ -15,6 +15,7 @@ public final class StatementEffects {
   private final long earlierInsertId;
   private OptionalLong insertId = OptionalLong.empty();
   private OptionalLong foundRows = OptionalLong.empty();
+  private int offset = -1;
 
   StatementEffects(ClientSession session) {
     this.session = session;
@@ -42,8 +43,18 @@ public final class StatementEffects {
     foundRows = OptionalLong.of(count);
   }
 
-  public OptionalLong foundRows() {
-    return foundRows;
+  /** Notes that the statement runs a query with an {@code OFFSET}, which may be 0. */
+  public void setOffset(int rows) {
+    offset = rows;
+  }
+
+  public boolean ranQuery() {
+    return offset >= 0;
+  }
+
+  /** Returns the next value of {@code FOUND_ROWS()}, or -1 if the offset has skipped all rows. */
+  public long foundRows(long returned) {
+    return foundRows.orElse(offset <= 0 ? returned : returned == 0 ? -1 : offset + returned);
   }
 
   /** Restores the variables and the last insert id. */

@@ -24,8 +24,8 @@ import java.util.Optional;
  *
  * <p>With a write lock, all listed tables are locked exclusively. That excludes the table locks of
  * the whole cluster, and delays the DML of this server. Other writers are not delayed, which would
- * cost each of their transactions a request. Instead, a write that follows a query fails if another
- * transaction has changed the table in between, so that no update is lost.
+ * cost each of their transactions a request. Instead, a query, and a write that follows a query,
+ * fails if another transaction has changed a locked table since the session's previous statement.
  */
 public final class TableLocks {
   private final ClientSession session;
@@ -37,8 +37,11 @@ public final class TableLocks {
   private volatile Timestamp ofReadLocks;
   private volatile Timestamp ofGlobalLock;
 
-  /** The time since which other writers matter. Null until a query runs under a write lock. */
+  /** The time since which other writers matter. Null until a table is used under a write lock. */
   private volatile Timestamp readAt;
+
+  /** Whether a query has run under the write lock. The writes of a restore need no check. */
+  private boolean queried;
 
   /** The start of the session's only transaction that can commit after {@link #readAt}, or null. */
   private Timestamp lastWriter;
@@ -132,6 +135,7 @@ public final class TableLocks {
     locked = Map.of();
     ofReadLocks = null;
     readAt = null;
+    queried = false;
     if (released.containsValue(true)) {
       released.keySet().forEach(table -> registry.writeLocks().remove(table, session));
       session.lease().release(namesOf(released.keySet()));
@@ -159,8 +163,14 @@ public final class TableLocks {
 
   /** Must precede a query that reads tables. */
   public void beforeQuery() {
-    if (readAt == null && ofReadLocks == null && !locked.isEmpty()) {
-      readAt = session.running().reader().timestamp();
+    if (ofReadLocks == null && !locked.isEmpty()) {
+      Timestamp snapshot = session.running().reader().timestamp();
+      queried = true;
+      if (readAt == null) {
+        readAt = snapshot;
+      } else {
+        requireUnchanged();
+      }
     }
   }
 
@@ -191,28 +201,36 @@ public final class TableLocks {
    * table since the session's query.
    */
   public void afterWrite() {
-    if (readAt != null) {
+    if (queried) {
       requireUnchanged();
     }
     if (!locked.isEmpty()) {
       lastWriter = session.running().transaction().timestamp();
+      readAt = queried || ofReadLocks != null ? readAt : lastWriter;
     }
   }
 
   private void requireUnchanged() {
-    RunningStatement statement = session.running();
     Timestamp now = now();
     for (TableName table : locked.keySet()) {
-      Optional<TableSchema> schema =
-          statement.await(SchemaRecords.find(registry.engine().client().snapshotAt(now), table));
-      if (schema.isPresent()
-          && isChangedByOthers(TableKeys.tableRange(schema.get().tableId()), now)) {
+      Optional<Long> id = idOf(table, now);
+      // The session's own ALTER TABLE may have copied the rows to a table with another id.
+      if (id.isPresent()
+          && isChangedByOthers(TableKeys.tableRange(id.get()), now)
+          && id.equals(idOf(table, readAt))) {
         throw SqlError.CHANGED_SINCE_READ.exception(
-            "Another transaction has changed table '%s' since this session read it under LOCK TABLES. Lock the tables again, and repeat the queries.",
+            "Another transaction has changed table '%s' since this session used it under LOCK TABLES. Lock the tables again, and repeat the queries.",
             table);
       }
     }
     readAt = now;
+  }
+
+  private Optional<Long> idOf(TableName table, Timestamp at) {
+    return session
+        .running()
+        .await(SchemaRecords.find(registry.engine().client().snapshotAt(at), table))
+        .map(TableSchema::tableId);
   }
 
   private boolean isChangedByOthers(KeyRange rows, Timestamp now) {

@@ -105,7 +105,7 @@ final class CallParser {
           DataTypes.TimestampType);
 
   private static final Set<String> CHARACTER_SETS = Set.of("UTF8", "UTF8MB3", "UTF8MB4");
-  private static final int FRACTION_DIGITS = 6;
+
   private static final int DECIMAL_PRECISION = 10;
 
   private final TokenCursor in;
@@ -129,13 +129,7 @@ final class CallParser {
     } else if (in.peek(1).kind() == Kind.STRING
         && !in.acceptAny("DATE", "TIME", "TIMESTAMP").isEmpty()) {
       Expr text = Expr.of(in.string());
-      return word.is("DATE")
-          ? new Expr.Call("date", List.of(text))
-          : Expr.operator(
-              "cast",
-              text,
-              Expr.of(word.is("TIME") ? "TIME" : "DATETIME"),
-              integer(FRACTION_DIGITS));
+      return new Expr.Call(word.text().toLowerCase(Locale.ROOT), List.of(text));
     }
     String name = word.text().toLowerCase(Locale.ROOT);
     if (NILADIC.contains(word.keyword()) && !in.peek(1).is("(")) {

@@ -39,7 +39,6 @@ final class QueryParser {
   };
   private static final int LABEL_LENGTH_MAX = 255;
   private static final int COUNT_DIGITS_MAX = 20;
-  private static final long WAIT_SECONDS_MAX = Duration.ofDays(1).toSeconds();
 
   private final String source;
   private final TokenCursor in;
@@ -381,10 +380,6 @@ final class QueryParser {
     } else if (!in.accept("WAIT")) {
       return LockWaitPolicy.WAIT;
     }
-    long seconds = in.integer();
-    if (seconds < 0 || seconds > WAIT_SECONDS_MAX) {
-      throw in.error("WAIT requires 0 to " + WAIT_SECONDS_MAX + " seconds");
-    }
-    return LockWaitPolicy.waitAtMost(Duration.ofSeconds(seconds));
+    return LockWaitPolicy.waitAtMost(Duration.ofSeconds(in.waitSeconds()));
   }
 }

@@ -97,7 +97,7 @@ public record DeclaredType(
 
   /** Returns the metadata for a column's attribute, if expressions depend on this type. */
   public Optional<Metadata> metadata() {
-    return hasMembers() || display().isPresent() || isUnsignedInteger() || hasWholeSeconds()
+    return hasMembers() || display().isPresent() || isUnsignedInteger() || timePrecision() != null
         ? Optional.of(toMetadata())
         : Optional.empty();
   }
@@ -105,10 +105,6 @@ public record DeclaredType(
   /** Returns whether arithmetic with integers has an unsigned result. */
   public boolean isUnsignedInteger() {
     return (unsigned && bits() > 0) || name.equals("bit") || name.equals("year");
-  }
-
-  public boolean hasWholeSeconds() {
-    return Integer.valueOf(0).equals(timePrecision());
   }
 
   /** Returns the metadata of an attribute or a field of this type. */

@@ -3,6 +3,7 @@ package io.arrowraft.sql.flight;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.metadata.CatalogReader;
 import io.arrowraft.sql.metadata.TableKey;
+import io.arrowraft.sql.metadata.ViewText;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableConstraint.ForeignKey;
@@ -30,7 +31,6 @@ import org.apache.arrow.flight.sql.impl.FlightSql.UpdateDeleteRules;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.FieldType;
 import org.apache.arrow.vector.types.pojo.Schema;
-import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -88,7 +88,7 @@ final class CatalogRows {
     StructType columns =
         type.equals(TABLE)
             ? SparkTypes.schema(catalog.existingTable(name))
-            : (StructType) DataType.fromJson(catalog.view(name).orElseThrow().columns());
+            : ViewText.columns(catalog.view(name).orElseThrow());
     List<Field> fields = Stream.of(columns.fields()).map(column -> field(name, column)).toList();
     byte[] serialized = new Schema(fields).serializeAsMessage();
     context.reserve(serialized.length);

@@ -335,6 +335,12 @@ class ConnectorJIT {
         assertThat(keys.next()).isTrue();
         assertThat(keys.getLong(1)).isEqualTo(7);
       }
+      Files.writeString(file, "1\n");
+      statement.execute(
+          "CREATE TABLE cut (id INT, n INT DEFAULT 7, s CHAR(1) NOT NULL DEFAULT 'x', v INT)");
+      statement.execute("LOAD DATA LOCAL INFILE '" + file + "' INTO TABLE cut");
+      assertThat(MysqlFixture.rows(connection, "SELECT concat_ws('|', id, n, s, v) FROM cut"))
+          .containsExactly("1|0|");
     }
     try (Connection connection = server.connect();
         Statement statement = connection.createStatement()) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
@@ -25,6 +26,13 @@ import scala.Option;
 public final class MysqlCollations {
   /** The name of the comparison of bytes. */
   public static final String BINARY = "utf8mb4_0900_bin";
+
+  /** The character set, and its collation, that declares columns of bytes instead of strings. */
+  public static final String OF_BYTES = "binary";
+
+  /** Marks a {@code LIKE} whose escape character may precede any character, as in MySQL. */
+  public static final TreeNodeTag<Boolean> ESCAPES_ANY_CHARACTER =
+      new TreeNodeTag<>("arrowraft.escapesAnyCharacter");
 
   /** The collation of a table that names none, in a database that names none. */
   public static final String DEFAULT = Collation.UTF8MB4_0900_AI_CI.sqlName();
@@ -43,11 +51,8 @@ public final class MysqlCollations {
    */
   public static Optional<Collation> named(String name) {
     String lower = name.toLowerCase(Locale.ROOT);
-    if (List.of(BINARY, "binary", "utf8_binary").contains(lower)) {
+    if (List.of(BINARY, OF_BYTES, "utf8_binary").contains(lower)) {
       return Optional.empty();
-    } else if (lower.equals("latin1_swedish_ci")) {
-      // A dump names this default of latin1 even if the table's definition did not.
-      return named(defaultOf("latin1"));
     }
     return Optional.of(
         Collation.named(lower)
@@ -73,13 +78,21 @@ public final class MysqlCollations {
   public static Optional<String> declared(
       Optional<String> characterSet, Optional<String> collation) {
     return collation
-        .map(name -> nameOf(named(name)))
+        .map(name -> name.equalsIgnoreCase(OF_BYTES) ? OF_BYTES : nameOf(named(name)))
         .or(() -> characterSet.map(MysqlCollations::defaultOf));
+  }
+
+  /** Returns the character set under which a collation with a standard name is reported. */
+  public static String characterSetOf(String collation) {
+    return collation.startsWith("latin1_")
+        ? "latin1"
+        : collation.equals(OF_BYTES) ? OF_BYTES : "utf8mb4";
   }
 
   private static String defaultOf(String characterSet) {
     return switch (characterSet.toLowerCase(Locale.ROOT)) {
-      case "binary" -> BINARY;
+      case OF_BYTES -> OF_BYTES;
+      case "latin1" -> Collation.LATIN1_SWEDISH_CI.sqlName();
       case "utf8mb4" -> DEFAULT;
       default -> Collation.UTF8MB4_GENERAL_CI.sqlName();
     };

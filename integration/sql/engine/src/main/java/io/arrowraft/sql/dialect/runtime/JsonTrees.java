@@ -23,14 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.types.variant.Variant;
 import org.apache.spark.types.variant.VariantBuilder;
+import org.apache.spark.types.variant.VariantUtil;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.unsafe.types.VariantVal;
 
-/** Converts between variants, Jackson's trees and MySQL's JSON text, and compares trees. */
+/** Converts between variants and Jackson's trees, and compares trees. */
 final class JsonTrees {
   static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -83,7 +83,7 @@ final class JsonTrees {
   }
 
   static VariantVal variant(JsonNode node) {
-    return MysqlJson.parse(UTF8String.fromString(text(node)));
+    return MysqlJson.parse(UTF8String.fromString(node.toString()));
   }
 
   /** Copies parts of a document into an array, or the only part into a separate document. */
@@ -125,7 +125,8 @@ final class JsonTrees {
       case NULL -> NODES.nullNode();
       case BOOLEAN -> NODES.booleanNode(value.getBoolean());
       case LONG -> NODES.numberNode(value.getLong());
-      case DECIMAL -> DecimalNode.valueOf(value.getDecimal());
+      case DECIMAL ->
+          DecimalNode.valueOf(VariantUtil.getDecimalWithOriginalScale(value.getValue(), 0));
       case DOUBLE -> NODES.numberNode(MysqlNumbers.finite(value.getDouble()));
       case FLOAT -> NODES.numberNode(MysqlNumbers.finite(value.getFloat()));
       case STRING -> NODES.textNode(value.getString());
@@ -138,23 +139,6 @@ final class JsonTrees {
 
   static List<String> names(JsonNode object) {
     return object.properties().stream().map(Map.Entry::getKey).sorted(NAME_ORDER).toList();
-  }
-
-  static String text(JsonNode node) {
-    if (node.isObject()) {
-      return names(node).stream()
-          .map(name -> NODES.textNode(name) + ": " + text(node.get(name)))
-          .collect(Collectors.joining(", ", "{", "}"));
-    } else if (node.isArray()) {
-      return node.valueStream().map(JsonTrees::text).collect(Collectors.joining(", ", "[", "]"));
-    } else if (!node.isFloatingPointNumber()) {
-      return node.toString();
-    }
-    String number =
-        node.isDouble()
-            ? MysqlNumbers.doubleText(node.doubleValue()).toString()
-            : node.decimalValue().toPlainString();
-    return number.contains(".") || number.contains("e") ? number : number + ".0";
   }
 
   /** Returns a text that is the same for exactly those values that compare as equal. */

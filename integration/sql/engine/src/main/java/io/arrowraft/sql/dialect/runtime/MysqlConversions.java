@@ -249,7 +249,7 @@ public final class MysqlConversions {
       return shiftText(text, 0, time, false, zone, severity);
     }
     Long start = toTime(text, severity);
-    return start == null ? null : MysqlDateText.timeText(clampTime(start + time, severity));
+    return start == null ? null : MysqlDateText.timeText(clampTime(start + time, severity), 0);
   }
 
   public static Long toTime(UTF8String text, int severity) {
@@ -269,7 +269,7 @@ public final class MysqlConversions {
   public static long clampTime(long time, int severity) {
     long clamped = Math.max(-MysqlDates.TIME_MAX, Math.min(MysqlDates.TIME_MAX, time));
     if (clamped != time) {
-      truncated("time", MysqlDateText.timeText(time), severity);
+      truncated("time", MysqlDateText.timeText(time, 0), severity);
     }
     return clamped;
   }

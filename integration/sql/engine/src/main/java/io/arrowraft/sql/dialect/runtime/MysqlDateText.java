@@ -52,21 +52,24 @@ public final class MysqlDateText {
 
   private MysqlDateText() {}
 
-  public static UTF8String datetimeText(long datetime) {
+  public static UTF8String datetimeText(long datetime, int digits) {
     LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(datetime, DAY));
     return UTF8String.fromString(
-        ZeroDates.text(date) + " " + timeText(MysqlDates.timeOfDay(datetime)));
+        ZeroDates.text(date) + " " + timeText(MysqlDates.timeOfDay(datetime), digits));
   }
 
-  /** Prints a fraction only if it is not zero, because a value has no declared precision. */
-  public static UTF8String timeText(long time) {
+  /** Prints a number of fractional digits, or all six if that would hide some. */
+  public static UTF8String timeText(long time, int digits) {
     long length = Math.abs(time);
     StringBuilder out = new StringBuilder(time < 0 ? "-" : "");
     pad(out, length / HOUR, 2).append(':');
     pad(out, length % HOUR / MINUTE, 2).append(':');
     pad(out, length % MINUTE / SECOND, 2);
-    if (length % SECOND != 0) {
+    int shown =
+        MysqlDates.truncateFraction(length, digits) == length ? digits : MysqlDates.FRACTION_DIGITS;
+    if (shown > 0) {
       pad(out.append('.'), length % SECOND, MysqlDates.FRACTION_DIGITS);
+      out.setLength(out.length() - MysqlDates.FRACTION_DIGITS + shown);
     }
     return UTF8String.fromString(out.toString());
   }
@@ -209,7 +212,7 @@ public final class MysqlDateText {
     }
     return wholeDays && !parsed.hasTime()
         ? UTF8String.fromString(result.toLocalDate().toString())
-        : datetimeText(MysqlDates.micros(result));
+        : datetimeText(MysqlDates.micros(result), 0);
   }
 
   /** Parses the value of {@code INTERVAL '1-6' YEAR_MONTH}. */

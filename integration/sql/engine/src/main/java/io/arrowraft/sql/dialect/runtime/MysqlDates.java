@@ -41,8 +41,13 @@ public final class MysqlDates {
   }
 
   /** Expands a year that was written with two digits. */
-  static int fullYear(int year) {
+  public static int fullYear(int year) {
     return year + (year < 70 ? 2000 : 1900);
+  }
+
+  /** Implements {@code SYSDATE}, which reads the clock for each call. */
+  public static long systemTime() {
+    return DateTimeUtils.instantToMicros(Instant.now());
   }
 
   public static long timeOfDay(long datetime) {
@@ -61,7 +66,7 @@ public final class MysqlDates {
     if (timeOfDay(datetime) != 0) {
       throw SqlError.INVALID_DATETIME.exception(
           "The value '%s' in a list of dates has a time. Remove it from the list.",
-          MysqlDateText.datetimeText(datetime));
+          MysqlDateText.datetimeText(datetime, 0));
     }
     return ceilingDate(datetime);
   }
@@ -69,7 +74,8 @@ public final class MysqlDates {
   public static long checkTime(long time) {
     if (time < -TIME_MAX || time > TIME_MAX) {
       throw SqlError.INVALID_DATETIME.exception(
-          "The time '%s' is out of range: the limit is 838:59:59.", MysqlDateText.timeText(time));
+          "The time '%s' is out of range: the limit is 838:59:59.",
+          MysqlDateText.timeText(time, 0));
     }
     return time;
   }

@@ -4,6 +4,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -29,6 +30,16 @@ public final class MysqlEncodings {
   private static final int WIDE_BYTES = 16;
 
   private MysqlEncodings() {}
+
+  /** Returns a string with one character for each byte. */
+  public static UTF8String byteCharacters(byte[] bytes) {
+    return UTF8String.fromString(new String(bytes, StandardCharsets.ISO_8859_1));
+  }
+
+  /** Reverses {@link #byteCharacters}. */
+  public static byte[] characterBytes(UTF8String text) {
+    return text.toString().getBytes(StandardCharsets.ISO_8859_1);
+  }
 
   private static <T> T checked(T result, String function, Object argument, int severity) {
     if (result == null) {

@@ -8,6 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.table.variant.VariantKind;
+import io.arrowraft.table.variant.VariantPrinter;
+import io.arrowraft.table.variant.VariantReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.RoundingMode;
@@ -43,12 +46,18 @@ public final class MysqlJson {
   }
 
   public static UTF8String text(VariantVal value) {
-    return UTF8String.fromString(JsonTrees.text(tree(value)));
+    return UTF8String.fromString(VariantPrinter.mysqlJson(reader(value)));
   }
 
   public static UTF8String unquote(VariantVal value) {
-    JsonNode node = tree(value);
-    return UTF8String.fromString(node.isTextual() ? node.asText() : JsonTrees.text(node));
+    VariantReader reader = reader(value);
+    return reader.kind(0) == VariantKind.STRING
+        ? UTF8String.fromString(reader.getString(0))
+        : text(value);
+  }
+
+  private static VariantReader reader(VariantVal value) {
+    return VariantReader.of(value.getMetadata(), value.getValue());
   }
 
   public static UTF8String unquoteText(UTF8String text) {

@@ -45,7 +45,7 @@ public final class MysqlJsonDocuments {
 
   private static String pretty(JsonNode node, String newLine) {
     if (node.isEmpty()) {
-      return JsonTrees.text(node);
+      return MysqlJson.text(JsonTrees.variant(node)).toString();
     }
     String inner = newLine + "  ";
     Stream<String> parts =

@@ -3,6 +3,7 @@ package io.arrowraft.sql.dialect.runtime;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.table.variant.VariantPrinter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -17,9 +18,6 @@ import org.apache.spark.unsafe.types.UTF8String;
 public final class MysqlNumbers {
   /** Limits lengths and exponents, because the cost of {@link BigDecimal} grows with both. */
   private static final int DIGITS_MAX = 400;
-
-  /** MySQL prints a double without an exponent if it has at most this many leading digits. */
-  private static final int PLAIN_DIGITS_MAX = 15;
 
   private static final int FORMAT_SCALE_MAX = 30;
   private static final long RANDOM_MODULUS = 0x3FFF_FFFF;
@@ -191,25 +189,21 @@ public final class MysqlNumbers {
 
   public static UTF8String doubleText(double value) {
     return UTF8String.fromString(
-        Double.isFinite(value) ? text(shortest(value)) : Double.toString(value));
+        Double.isFinite(value)
+            ? VariantPrinter.mysqlNumber(shortest(value))
+            : Double.toString(value));
   }
 
   public static UTF8String floatText(float value) {
     return UTF8String.fromString(
-        Float.isFinite(value) ? text(new BigDecimal(value, FLOAT_DIGITS)) : Float.toString(value));
+        Float.isFinite(value)
+            ? VariantPrinter.mysqlNumber(new BigDecimal(value, FLOAT_DIGITS))
+            : Float.toString(value));
   }
 
   /** Before Java 19, {@link Double#toString} sometimes returns more digits than necessary. */
   private static BigDecimal shortest(double value) {
     return new BigDecimal(NumberOutput.toString(value, true));
-  }
-
-  private static String text(BigDecimal value) {
-    BigDecimal number = value.stripTrailingZeros();
-    int exponent = number.precision() - number.scale() - 1;
-    return exponent >= -PLAIN_DIGITS_MAX && (exponent < PLAIN_DIGITS_MAX || number.scale() > 0)
-        ? number.toPlainString()
-        : number.scaleByPowerOfTen(-exponent).toPlainString() + "e" + exponent;
   }
 
   public static UTF8String formatDouble(double value, long digits) {

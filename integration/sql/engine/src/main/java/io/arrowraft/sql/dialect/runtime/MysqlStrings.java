@@ -139,25 +139,32 @@ public final class MysqlStrings {
     if (start < 1 || start > text.numChars() || sought.numBytes() == 0) {
       return locate(sought, text, start);
     }
-    String wanted = CollationCalls.fold(sought, collation).toString();
-    String folded = CollationCalls.fold(text, collation).toString();
-    int length = sought.numChars();
-    int[] offsets = new int[text.numChars() + 1];
-    for (int i = 1; i < offsets.length; i++) {
-      offsets[i] = offsets[i - 1] + UTF8String.numBytesForFirstByte(text.getByte(offsets[i - 1]));
+    UTF8String folded = CollationCalls.fold(sought, collation);
+    if (sought.isFullAscii() && text.isFullAscii()) {
+      return locate(folded, CollationCalls.fold(text, collation), start);
     }
-    // Folding keeps the number of code points.
-    int position = (int) start - 1;
-    int from = folded.offsetByCodePoints(0, position);
-    for (int at = folded.indexOf(wanted, from); at >= 0; at = folded.indexOf(wanted, at + 1)) {
-      position += folded.codePointCount(from, at);
-      from = at;
-      int end = position + length;
-      if (end < offsets.length && offsets[end] - offsets[position] == sought.numBytes()) {
-        return position + 1;
+    byte[] wanted = unpaddedKey(sought, collation);
+    byte[] bytes = text.getBytes();
+    int position = 1;
+    for (int at = 0; at + sought.numBytes() <= bytes.length; position++) {
+      // Different ASCII letters never start equal strings.
+      boolean differs =
+          Character.isLetter(bytes[at])
+              && Character.isLetter(folded.getByte(0))
+              && (bytes[at] | 0x20) != (folded.getByte(0) | 0x20);
+      if (position >= start
+          && !differs
+          && Arrays.equals(
+              wanted, unpaddedKey(UTF8String.fromBytes(bytes, at, sought.numBytes()), collation))) {
+        return position;
       }
+      at += UTF8String.numBytesForFirstByte(bytes[at]);
     }
     return 0;
+  }
+
+  private static byte[] unpaddedKey(UTF8String text, UTF8String collation) {
+    return CollationCalls.sortKey(UTF8String.concat(text, UTF8String.fromString("|")), collation);
   }
 
   public static int findInSet(UTF8String sought, UTF8String set) {

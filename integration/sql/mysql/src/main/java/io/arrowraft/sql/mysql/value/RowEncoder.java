@@ -94,8 +94,8 @@ public final class RowEncoder {
   private ValueEncoder encoder(ResultColumn column) {
     DataType type = column.type();
     ColumnDefinition definition = ColumnDefinition.of(column);
-    // A computed time has no declared precision.
-    int digits = column.source().isPresent() ? definition.decimals() : 0;
+
+    int digits = column.source().isPresent() ? definition.decimals() : column.fractionDigits();
     if (!binary && definition.display().isPresent()) {
       return displayed(type, definition.display().get());
     } else if (type instanceof StringType) {
