@@ -32,6 +32,21 @@ public record TableName(String namespace, String name) implements Comparable<Tab
     return isTemporary(namespace);
   }
 
+  /** Returns whether a text can be one of the two parts of a name. */
+  public static boolean isValid(String text) {
+    return !text.isEmpty() && text.length() <= LENGTH_MAX && hasValidCharacters(text);
+  }
+
+  private static boolean hasValidCharacters(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == '.' || c == '`' || c == '/' || Character.isISOControl(c)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   static void check(String what, String text) {
     if (text == null || text.isEmpty() || text.length() > LENGTH_MAX) {
       throw new SchemaException(
@@ -43,16 +58,13 @@ public record TableName(String namespace, String name) implements Comparable<Tab
               + text
               + "\".");
     }
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '.' || c == '`' || c == '/' || Character.isISOControl(c)) {
-        throw new SchemaException(
-            "The "
-                + what
-                + " \""
-                + text
-                + "\" must not contain a dot, backtick, slash or control character.");
-      }
+    if (!hasValidCharacters(text)) {
+      throw new SchemaException(
+          "The "
+              + what
+              + " \""
+              + text
+              + "\" must not contain a dot, backtick, slash or control character.");
     }
   }
 

@@ -8,6 +8,7 @@ import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.table.TableSchema;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -33,6 +34,17 @@ final class JobOwner {
 
   private Timestamp committedAt;
 
+  /** The record that the current transaction writes, and whether it moves to the history. */
+  private Job written;
+
+  private boolean ended;
+
+  /** The result of the last transaction; null if it did not commit, or once it has been taken. */
+  private Committed committed;
+
+  /** The job record as this runner has committed it. */
+  record Committed(Job job, Timestamp at, boolean ended) {}
+
   /** Computes a step in the transaction that stores it. */
   interface Stepping {
     CompletableFuture<JobStep> step(
@@ -47,6 +59,13 @@ final class JobOwner {
 
   boolean owns(Job job) {
     return id != 0 && job.owner() == id;
+  }
+
+  /** Returns the record that this runner has committed since the previous call, if any. */
+  Optional<Committed> takeCommitted() {
+    Optional<Committed> result = Optional.ofNullable(committed);
+    committed = null;
+    return result;
   }
 
   boolean isExcludedFrom(Job job, Timestamp now) {
@@ -83,9 +102,10 @@ final class JobOwner {
   }
 
   private CompletableFuture<Long> end(OptimisticTransaction transaction, Job current, Job last) {
+    written = withoutUnusedParts(transaction, current, last);
+    ended = true;
     transaction.delete(MetaKeys.job(jobId));
-    transaction.put(
-        MetaKeys.endedJob(jobId), JobCodec.encode(withoutUnusedParts(transaction, current, last)));
+    transaction.put(MetaKeys.endedJob(jobId), JobCodec.encode(written));
     return CompletableFuture.completedFuture(0L);
   }
 
@@ -134,14 +154,14 @@ final class JobOwner {
   private void store(OptimisticTransaction transaction, Job before, Job after) {
     id = id == 0 ? transaction.timestamp().value() : id;
     long until = transaction.timestamp().physicalMillis() + OWNERSHIP.toMillis();
-    transaction.put(
-        MetaKeys.job(jobId),
-        JobCodec.encode(
-            withoutUnusedParts(transaction, before, after)
-                .copy()
-                .owner(id)
-                .ownedUntilMillis(until)
-                .build()));
+    written =
+        withoutUnusedParts(transaction, before, after)
+            .copy()
+            .owner(id)
+            .ownedUntilMillis(until)
+            .build();
+    ended = false;
+    transaction.put(MetaKeys.job(jobId), JobCodec.encode(written));
   }
 
   /** Deletes the progress records of a scan that has ended, which fails its batches in flight. */
@@ -158,6 +178,7 @@ final class JobOwner {
   /** Commits {@code body}, which returns the schema version that it writes, or 0. */
   private CompletableFuture<Void> inTransaction(
       Job expected, BiFunction<OptimisticTransaction, Job, CompletableFuture<Long>> body) {
+    committed = null;
     return context
         .transactions()
         .begin()
@@ -179,6 +200,7 @@ final class JobOwner {
   }
 
   private void committed(long version, Timestamp at) {
+    committed = new Committed(written, at, ended);
     if (version != 0) {
       LOG.info("Schema change advanced: job={}, version={}", jobId, version);
       committedVersion = version;

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs one schema change job from its recorded state, unless another client owns it. Each round
- * reads the job record and performs one action. If a round loses a conflict, the next round
- * re-reads the record.
+ * performs one action. It continues from the record that the previous round has committed. If there
+ * is none, for example after a conflict, it reads the record.
  */
 final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
@@ -86,8 +86,14 @@ final class JobRunner {
         || cause instanceof OverloadedException;
   }
 
-  /** Reads the job record, performs the next action, and returns whether the job has finished. */
+  /** Performs the next action, and returns whether the job has finished. */
   private CompletableFuture<Boolean> poll() {
+    JobOwner.Committed last = owner.takeCommitted().orElse(null);
+    if (last != null) {
+      return last.ended()
+          ? CompletableFuture.completedFuture(over(last.job()))
+          : advance(last.job(), last.job(), last.at());
+    }
     return transactions
         .timestamp()
         .thenCompose(
@@ -119,10 +125,11 @@ final class JobRunner {
       // Changes to a table run sequentially, so first finish the abandoned job ahead of this one.
       return new JobRunner(context, first.id()).run().thenApply(done -> false);
     }
-    return (owner.owns(job) && now.physicalMillis() < JobOwner.renewalMillis(job)
-            ? work.next(job, now)
-            : owner.renew(job))
-        .thenApply(done -> false);
+    // The first step takes the ownership itself.
+    boolean ready =
+        job.phase() == Phase.QUEUED
+            || (owner.owns(job) && now.physicalMillis() < JobOwner.renewalMillis(job));
+    return (ready ? work.next(job, now) : owner.renew(job)).thenApply(done -> false);
   }
 
   private boolean over(Job job) {
@@ -141,7 +148,4 @@ final class JobRunner {
         .thenCompose(now -> transactions.after(Timestamp.of(now.physicalMillis() + millis, 0)))
         .thenApply(later -> null);
   }
-
-  // Transactions on the job record.
-
 }

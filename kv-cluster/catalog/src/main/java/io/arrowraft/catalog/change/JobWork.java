@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Performs the next action of a job that its runner owns: a step, or a part of a scan. */
@@ -156,9 +157,21 @@ final class JobWork {
             CompletableFuture.completedFuture(JobStep.next(current, table)));
   }
 
+  /** Completes a scan and takes the next step, in one transaction. The fence must have passed. */
+  private CompletableFuture<Void> stepAfterScan(Job job, long rows) {
+    return owner.step(
+        job,
+        (transaction, current, table) ->
+            CompletableFuture.completedFuture(JobStep.next(completed(current, rows), table)));
+  }
+
+  private static Job completed(Job job, long rows) {
+    return job.fill().complete() ? job : job.filled(job.fill().completed(rows));
+  }
+
   private CompletableFuture<Void> running(Job job, Timestamp now) {
     if (job.state() == SchemaState.BACKFILL && !job.fill().complete()) {
-      return fill(job, now);
+      return job.fill().parts() == 0 ? beginFill(job, now) : fill(job, now);
     }
     if (job.stage() == Job.Stage.VALIDATING && !job.fill().complete()) {
       return check(job, now, start -> validation.nextPage(job, start));
@@ -207,15 +220,7 @@ final class JobWork {
 
   /** Waits until no transaction can commit with the schema from before the job's last step. */
   private CompletableFuture<Void> awaitFence(Job job, Timestamp now) {
-    SnapshotReader snapshot = transactions.snapshotAt(now);
-    TableName name =
-        job.change() instanceof SchemaChange.RenameTable rename ? rename.to() : job.table();
-    return SchemaRecords.find(snapshot, name)
-        .thenCompose(
-            table ->
-                table
-                    .map(found -> affected(snapshot, job, found))
-                    .orElseGet(() -> CompletableFuture.completedFuture(List.of())))
+    return affected(job)
         .thenCompose(
             related -> {
               Set<Long> ids = Relationship.tableIds(related);
@@ -227,18 +232,35 @@ final class JobWork {
   /**
    * Returns the foreign keys whose other table was also changed, or whose writers must be awaited.
    */
-  private static CompletableFuture<List<Relationship>> affected(
-      SnapshotReader snapshot, Job job, TableSchema table) {
+  private CompletableFuture<List<Relationship>> affected(Job job) {
     if (job.stage() == Job.Stage.VALIDATING) {
-      return Relationship.withParents(snapshot, table)
+      return related(job.table(), Relationship::withParents)
           .thenApply(all -> all.stream().filter(each -> each.key().validating()).toList());
     }
-    boolean renames =
-        job.change() instanceof SchemaChange.RenameTable
-            || (job.stage() == Job.Stage.PUBLISHED && ChangeRecords.renamesColumns(job.change()));
-    return renames
-        ? Relationship.withChildren(snapshot, table)
+    if (job.change() instanceof SchemaChange.RenameTable rename) {
+      return related(rename.to(), Relationship::withChildren);
+    }
+    return job.stage() == Job.Stage.PUBLISHED && ChangeRecords.renamesColumns(job.change())
+        ? related(job.table(), Relationship::withChildren)
         : CompletableFuture.completedFuture(List.of());
+  }
+
+  private CompletableFuture<List<Relationship>> related(
+      TableName name,
+      BiFunction<SnapshotReader, TableSchema, CompletableFuture<List<Relationship>>> keys) {
+    return snapshot()
+        .thenCompose(
+            snapshot ->
+                SchemaRecords.find(snapshot, name)
+                    .thenCompose(
+                        table ->
+                            table
+                                .map(found -> keys.apply(snapshot, found))
+                                .orElseGet(() -> CompletableFuture.completedFuture(List.of()))));
+  }
+
+  private CompletableFuture<SnapshotReader> snapshot() {
+    return transactions.timestamp().thenApply(transactions::snapshotAt);
   }
 
   /** Checks the next page of a table. The position is stored in the job's only part record. */
@@ -257,9 +279,12 @@ final class JobWork {
                 .apply(part.next())
                 .thenCompose(
                     page ->
-                        owner.change(
-                            job,
-                            (transaction, current) -> checked(transaction, current, part, page))));
+                        page.next().isEmpty() && job.stage() == Job.Stage.VALIDATING
+                            ? stepAfterScan(job, part.rowsDone() + page.rows())
+                            : owner.change(
+                                job,
+                                (transaction, current) ->
+                                    checked(transaction, current, part, page))));
   }
 
   private static Job checked(
@@ -268,12 +293,24 @@ final class JobWork {
       return job;
     }
     if (page.next().isEmpty()) {
-      return job.filled(job.fill().completed(part.rowsDone() + page.rows()));
+      return completed(job, part.rowsDone() + page.rows());
     }
     transaction.put(
         MetaKeys.fillPart(job.tableId(), job.id(), 0),
         part.after(page.rows(), page.next().get()).encode());
     return job.filled(job.fill().inParts(1));
+  }
+
+  /** An empty table needs no backfill, because all writers already maintain the index. */
+  private CompletableFuture<Void> beginFill(Job job, Timestamp now) {
+    KeyRange rows = TableKeys.tableRange(job.tableId());
+    return snapshot()
+        .thenCompose(snapshot -> snapshot.scan(rows.start(), rows.end(), 1))
+        .thenCompose(
+            page ->
+                page.pairs().isEmpty() && page.continuation().isEmpty()
+                    ? awaitFence(job, now).thenCompose(passed -> stepAfterScan(job, 0))
+                    : fill(job, now));
   }
 
   /** Runs the index backfill until the ownership needs renewal. */
@@ -312,10 +349,7 @@ final class JobWork {
   private CompletableFuture<Void> fill(Job job, List<BackfillPart> parts, Timestamp now) {
     if (parts.size() == job.fill().parts() && parts.stream().allMatch(BackfillPart::complete)) {
       long rows = parts.stream().mapToLong(BackfillPart::rowsDone).sum();
-      return owner.change(
-          job,
-          (transaction, current) ->
-              current.fill().complete() ? current : current.filled(current.fill().completed(rows)));
+      return owner.change(job, (transaction, current) -> completed(current, rows));
     }
     long until =
         Math.max(now.physicalMillis() + BACKFILL_SLICE_MIN.toMillis(), JobOwner.renewalMillis(job));

@@ -123,7 +123,7 @@ public final class TableRecords {
    * Creates a table, and its namespace if necessary. Fails with {@link ErrorCode#TABLE_EXISTS} if
    * the name is in use.
    *
-   * @param schema builds the schema in the transaction, once the name was found to be free
+   * @param schema builds the schema in the transaction, unless a table has exactly this name
    */
   public CompletableFuture<TableSchema> create(
       TableName name,
@@ -132,7 +132,8 @@ public final class TableRecords {
       Function<OptimisticTransaction, CompletableFuture<TableSchema>> schema) {
     return transactions.retrying(
         transaction ->
-            CatalogNames.requireFree(transaction, name, matching, Optional.empty())
+            // Other spellings require a listing of the namespace, which is left to write().
+            CatalogNames.requireFree(transaction, name, NameMatching.EXACT, Optional.empty())
                 .thenCompose(free -> schema.apply(transaction))
                 .thenCompose(
                     table ->
@@ -213,7 +214,9 @@ public final class TableRecords {
   private static CompletableFuture<Void> follow(OptimisticTransaction transaction, Change change) {
     if (change.before().isEmpty()
         || change.after().isEmpty()
-        || change.before().get().tableId() != change.after().get().tableId()) {
+        || change.before().get().tableId() != change.after().get().tableId()
+        || (change.keepsName()
+            && change.before().get().columns().equals(change.after().get().columns()))) {
       return CompletableFuture.completedFuture(null);
     }
     TableSchema before = change.before().get();

@@ -57,6 +57,17 @@ public final class CatalogNames {
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 
+  /** Reads the schemas of the tables of a namespace, sorted by name. */
+  public static CompletableFuture<List<TableSchema>> schemas(
+      TransactionalReader reader, String namespace) {
+    return PrefixScan.pairs(reader, MetaKeys.tables(namespace))
+        .thenApply(
+            pairs ->
+                pairs.stream()
+                    .map(pair -> SchemaRecords.decode(MetaKeys.tableOf(pair.key()), pair.value()))
+                    .toList());
+  }
+
   /** Lists the views of a namespace, sorted by name. */
   public static CompletableFuture<List<TableName>> views(
       TransactionalReader reader, String namespace) {

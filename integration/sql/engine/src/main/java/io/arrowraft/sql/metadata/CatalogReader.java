@@ -16,7 +16,6 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.error.SchemaException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +27,6 @@ import java.util.Optional;
  * Confined to the statement's thread.
  */
 public final class CatalogReader {
-  private static final int CONCURRENT_READS_MAX = 64;
-
   private final StatementContext context;
   private final Tables tables;
   private final SnapshotReader snapshot;
@@ -124,17 +121,12 @@ public final class CatalogReader {
     return table(name).orElseThrow(() -> notATable(name));
   }
 
-  /** Reads tables that {@link #tables} has listed, with concurrent requests. */
-  List<TableSchema> existingTables(List<TableName> names) {
-    List<TableSchema> all = new ArrayList<>();
-    while (all.size() < names.size()) {
-      names.stream()
-          .skip(all.size())
-          .limit(CONCURRENT_READS_MAX)
-          .map(name -> tables.schema(snapshot, name))
-          .toList()
-          .forEach(read -> all.add(context.await(read)));
-    }
+  /** Reads the tables that {@link #tables} lists. */
+  List<TableSchema> schemas(String namespace) {
+    List<TableSchema> all =
+        context.await(CatalogNames.schemas(snapshot, namespace)).stream()
+            .filter(table -> isVisible(table.tableName()))
+            .toList();
     all.forEach(table -> schemas.put(table.tableName(), Optional.of(table)));
     return all;
   }
@@ -171,7 +163,11 @@ public final class CatalogReader {
   }
 
   private List<TableName> visible(List<TableName> names) {
-    return names.stream().filter(name -> user().canSee(name.namespace(), name.name())).toList();
+    return names.stream().filter(this::isVisible).toList();
+  }
+
+  boolean isVisible(TableName name) {
+    return user().canSee(name.namespace(), name.name());
   }
 
   private SqlUser user() {

@@ -54,12 +54,15 @@ final class CatalogScope {
   }
 
   List<TableSchema> tables() {
-    return catalog().existingTables(names(catalog()::tables).toList());
+    return table.isPresent()
+        ? named().flatMap(name -> catalog().table(name).stream()).toList()
+        : namespaces().stream().flatMap(each -> catalog().schemas(each).stream()).toList();
   }
 
   Map<TableName, ViewDefinition> views() {
     Map<TableName, ViewDefinition> views = new LinkedHashMap<>();
-    names(catalog()::views).forEach(name -> views.put(name, catalog().view(name).orElseThrow()));
+    (table.isPresent() ? named() : names(catalog()::views))
+        .forEach(name -> catalog().view(name).ifPresent(view -> views.put(name, view)));
     return views;
   }
 
@@ -72,6 +75,14 @@ final class CatalogScope {
     return SystemTables.ofInformationSchema().stream()
         .filter(each -> hasNamespace(InformationSchema.NAME) && hasTable(each.name()))
         .toList();
+  }
+
+  /** Returns the names that the selected table can have, without listing any namespace. */
+  private Stream<TableName> named() {
+    return namespaces().stream()
+        .filter(each -> TableName.isValid(table.orElseThrow()))
+        .map(each -> new TableName(each, table.orElseThrow()))
+        .filter(catalog()::isVisible);
   }
 
   private Stream<TableName> names(Function<String, List<TableName>> listing) {
