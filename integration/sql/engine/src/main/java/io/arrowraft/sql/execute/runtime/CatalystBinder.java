@@ -24,6 +24,7 @@ import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
+import org.apache.spark.sql.catalyst.expressions.CaseWhen;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.ExpressionWithRandomSeed;
@@ -185,6 +186,10 @@ public final class CatalystBinder {
           CurrentOrigin.withOrigin(
               node.origin(),
               () -> node.withNewChildrenInternal(Trees.seq(children).toIndexedSeq()));
+      if (copy instanceof CaseWhen choice) {
+        // It accesses its branches by position, which takes quadratic time in a linked list.
+        copy = new CaseWhen(choice.branches().toIndexedSeq(), choice.elseValue());
+      }
       copy.copyTagsFrom(node);
       if (copy instanceof LimitedExpression limited) {
         limited.bindTo(run::values);
