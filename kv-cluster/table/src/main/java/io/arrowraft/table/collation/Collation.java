@@ -34,7 +34,11 @@ public enum Collation {
   /** Spark's collation that compares lowercase code points, as of Unicode 17. */
   UTF8_LCASE("UTF8_LCASE", "lowercase-17"),
   /** The default of latin1, in which å, ä and ö follow z. Other scripts compare by code point. */
-  LATIN1_SWEDISH_CI("UNICODE_CI_AI_RTRIM", "swedish-1");
+  LATIN1_SWEDISH_CI("UNICODE_CI_AI_RTRIM", "swedish-1"),
+  /** Like {@link #UTF8MB4_UNICODE_CI}, but å, ä and ö are separate letters, and ü equals y. */
+  UTF8MB4_SWEDISH_CI("UNICODE_CI_AI_RTRIM", "uca-4.0.0-swedish"),
+  /** Like {@link #UTF8MB4_UNICODE_CI}, but ĉ, ĝ, ĥ, ĵ, ŝ and ŭ are separate letters. */
+  UTF8MB4_ESPERANTO_CI("UNICODE_CI_AI_RTRIM", "uca-4.0.0-esperanto");
 
   private final String sparkName;
   private final List<String> levelNames;

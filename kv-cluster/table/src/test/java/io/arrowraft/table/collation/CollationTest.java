@@ -30,6 +30,8 @@ class CollationTest {
     "UTF8MB4_UNICODE_CI, 7dd044df46da00c57a4d8244",
     "UTF8MB4_UNICODE_520_CI, edcffb0634c6c66f5451f550",
     "UTF8MB4_GENERAL_CI, a7b24945957069beffb1a42c",
+    "UTF8MB4_SWEDISH_CI, 33c40669ba6622b17ded2cd3",
+    "UTF8MB4_ESPERANTO_CI, 89a96ebbbd09bddb5ae40209",
     "UTF8MB4_BIN, d0263dfa31498f8e75c33f13",
     "UTF8_LCASE, 11d2c7ecee82b9bd1dbf0828",
     "LATIN1_SWEDISH_CI, 8dbabdb1fb2f60c7aeea2b29"
@@ -59,6 +61,9 @@ class CollationTest {
     "UTF8MB4_UNICODE_CI, 'ß ', ss, 0",
     "UTF8MB4_UNICODE_CI, 😀, 😁, 0",
     "UTF8MB4_UNICODE_520_CI, 😀, 😁, -1",
+    "UTF8MB4_SWEDISH_CI, ä, z, 1",
+    "UTF8MB4_SWEDISH_CI, Ü, y, 0",
+    "UTF8MB4_ESPERANTO_CI, Ĉa, cz, 1",
     "UTF8MB4_GENERAL_CI, ß, s, 0",
     "UTF8MB4_GENERAL_CI, 'a\t', a, -1",
     "UTF8MB4_BIN, 'a  ', a, 0",

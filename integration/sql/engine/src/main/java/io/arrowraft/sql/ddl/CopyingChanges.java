@@ -5,13 +5,17 @@ import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.sql.collation.name.MysqlCollations;
+import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The changes of a definition that cannot be applied in place, so that the rows must be copied. */
 final class CopyingChanges {
@@ -34,6 +38,28 @@ final class CopyingChanges {
       columns.add(column);
     }
     return withPrimaryKey(with(table, columns, table.primaryKey()), table.primaryKey());
+  }
+
+  /** Gives a column the default of another one. As in MySQL, {@code AUTO_INCREMENT} becomes 0. */
+  static TableDefinition withDefaultOf(
+      TableDefinition table, String name, ResultColumn.Source source) {
+    Column original = source.table().column(source.column()).orElseThrow();
+    Column column =
+        table.columns().stream()
+            .filter(each -> each.name().equals(name))
+            .findFirst()
+            .orElseThrow()
+            .toColumn(1);
+    ExpressionBinder binder = new ExpressionBinder(source.table().columns());
+    return withColumn(
+        table,
+        ColumnDefinition.of(
+            original.hasDefaultExpression()
+                ? column.withGenerator(original.generator().map(given -> given.map(binder::unbind)))
+                : column.withDefault(
+                    source.table().identityOf(original).isPresent()
+                        ? Optional.of(0L)
+                        : original.defaultValue())));
   }
 
   /** Gives a column another type that has the same values. */

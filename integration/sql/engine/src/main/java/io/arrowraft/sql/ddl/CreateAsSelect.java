@@ -50,22 +50,22 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
     return -1;
   }
 
-  /** Creates the table that {@code define} returns for its name and the columns of the query. */
+  /** Creates the table that {@code define} returns for its name and the query. */
   UpdateResult run(
       List<String> parts,
       CreateMode mode,
-      BiFunction<TableName, List<StructField>, TableDefinition> define) {
+      BiFunction<TableName, QueryPlan, TableDefinition> define) {
     Optional<TableName> name = schemas.newName(parts, mode);
     if (name.isEmpty()) {
       return UpdateResult.NONE;
     }
     Optional<TableSchema> replaced = schemas.replacedTable(name.get(), mode);
     BoundStatement bound = schemas.plan(query);
-    List<StructField> fields = fieldsOf((QueryPlan) bound.plan(), List.of());
-    TableDefinition table = define.apply(name.get(), fields);
+    QueryPlan plan = (QueryPlan) bound.plan();
+    TableDefinition table = define.apply(name.get(), plan);
 
     if (schemas.usesTemporaryTables()) {
-      return TemporaryStatements.createAsSelect(schemas, table, fields, query);
+      return TemporaryStatements.createAsSelect(schemas, table, plan.columns(), query);
     }
     long count =
         new TableCopy(schemas, table, /* altering= */ false)

@@ -154,7 +154,18 @@ final class MySqlAlteration {
       throw SqlError.DUPLICATE_INDEX.exception("Duplicate key name '%s'", name);
     }
     changes.add(new SchemaChange.AddIndex(name, index.unique(), index.columns()));
+    setDescending(name, index.descending());
     return name;
+  }
+
+  private void setDescending(String index, List<String> descending) {
+    for (Column column : table().columns()) {
+      String property = TableKey.descendingProperty(index, column.name());
+      boolean wanted = ElementNames.contains(descending, column.name());
+      if (wanted != table().properties().containsKey(property)) {
+        changes.edit(new SchemaEdit.Property(property, Optional.of("true").filter(any -> wanted)));
+      }
+    }
   }
 
   private void addForeignKey(ForeignKeySpec given) {
@@ -209,6 +220,7 @@ final class MySqlAlteration {
   void dropIndex(String name, boolean ifExists) {
     if (table().index(name).isPresent()) {
       ImplicitIndexes.unmark(changes, name);
+      setDescending(table().index(name).orElseThrow().name(), List.of());
       changes.add(new SchemaChange.DropIndex(name));
     } else if (name.equalsIgnoreCase(TableKey.PRIMARY) && !table().primaryKeyColumns().isEmpty()) {
       changes.redefine(table -> CopyingChanges.withPrimaryKey(table, List.of()));
@@ -223,7 +235,7 @@ final class MySqlAlteration {
     if (key.isPrimary()) {
       throw SqlError.INVALID_INDEX_NAME.exception("The primary key cannot be renamed.");
     }
-    addIndex(new IndexSpec(Optional.of(to), key.unique(), key.parts()));
+    addIndex(new IndexSpec(Optional.of(to), key.unique(), key.parts(), key.descendingIn(table())));
     dropIndex(from, false);
   }
 

@@ -132,7 +132,7 @@ final class MySqlElements {
   }
 
   /** A column of a key. The length is that of its prefix, or 0 for the whole value. */
-  private record KeyPart(String column, long length) {}
+  private record KeyPart(String column, long length, boolean descending) {}
 
   private List<KeyPart> keyParts() {
     in.expect("(");
@@ -156,8 +156,7 @@ final class MySqlElements {
       }
       in.expect(")");
     }
-    in.acceptAny("ASC", "DESC");
-    return new KeyPart(column, length);
+    return new KeyPart(column, length, in.acceptAny("ASC", "DESC").equals("DESC"));
   }
 
   private TableElement primaryKey() {
@@ -171,12 +170,14 @@ final class MySqlElements {
 
   /** Parses the columns and options of an index. */
   TableElement index(Optional<String> name, boolean unique) {
+    List<KeyPart> parts = keyParts();
     return new IndexSpec(
         name,
         unique,
-        keyParts().stream()
+        parts.stream()
             .map(part -> part.column() + (part.length() != 0 ? "(" + part.length() + ")" : ""))
-            .toList());
+            .toList(),
+        parts.stream().filter(KeyPart::descending).map(KeyPart::column).toList());
   }
 
   private List<String> names() {

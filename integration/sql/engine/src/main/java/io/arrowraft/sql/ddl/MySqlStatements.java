@@ -120,10 +120,7 @@ final class MySqlStatements {
     in.rest();
     return schemas ->
         new CreateAsSelect(schemas, query)
-            .run(
-                name,
-                mode,
-                (target, columns) -> table.withColumns(columns).definition(target, schemas));
+            .run(name, mode, (target, plan) -> table.definition(target, plan, schemas));
   }
 
   private boolean atQuery() {

@@ -12,6 +12,8 @@ import io.arrowraft.sql.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.ddl.TableElement.PrimaryKeySpec;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.TableName;
@@ -30,31 +32,41 @@ import org.apache.spark.sql.types.StructField;
  * key, and the other elements are added as {@code ALTER TABLE} would add them.
  */
 record NewTable(List<TableElement> elements, TableOptions options) {
-  /** Returns a copy that also has those columns of a query that it does not declare. */
-  NewTable withColumns(List<StructField> fields) {
+  /**
+   * Returns a definition that also has those columns of a query that the statement does not
+   * declare. A column that the query returns unchanged keeps its {@code NOT NULL}, default and
+   * comment.
+   */
+  TableDefinition definition(TableName name, QueryPlan query, SchemaExecutor schemas) {
     List<TableElement> all = new ArrayList<>(elements);
     List<String> declared = all(ColumnSpec.class).stream().map(ColumnSpec::name).toList();
-
-    for (StructField field : fields) {
+    List<StructField> fields = CreateAsSelect.fieldsOf(query, List.of());
+    Map<String, ResultColumn.Source> sources = new TreeMap<>();
+    for (int i = 0; i < fields.size(); i++) {
+      StructField field = fields.get(i);
+      ResultColumn result = query.columns().get(i);
       if (!ElementNames.contains(declared, field.name())) {
-        Optional<String> own = MysqlCollations.of(field);
-
+        result.source().ifPresent(source -> sources.put(field.name(), source));
+        var original = result.source().flatMap(source -> source.table().column(source.column()));
+        Attributes attributes =
+            new Attributes(
+                original.isEmpty() || result.nullable(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                original.flatMap(column -> column.onUpdate()).isPresent(),
+                MysqlCollations.of(field),
+                original.flatMap(column -> column.comment()));
         all.add(
             new ColumnSpec(
-                field.name(),
-                field.dataType(),
-                DeclaredType.of(field.metadata()),
-                new Attributes(
-                    true,
-                    Optional.empty(),
-                    Optional.empty(),
-                    false,
-                    false,
-                    own,
-                    Optional.empty())));
+                field.name(), field.dataType(), DeclaredType.of(field.metadata()), attributes));
       }
     }
-    return new NewTable(all, options);
+    TableDefinition table = new NewTable(all, options).definition(name, schemas);
+    for (var source : sources.entrySet()) {
+      table = CopyingChanges.withDefaultOf(table, source.getKey(), source.getValue());
+    }
+    return table;
   }
 
   TableDefinition definition(TableName name, SchemaExecutor schemas) {

@@ -195,7 +195,11 @@ final class SparkStatements {
             .run(
                 name,
                 mode,
-                (target, fields) -> definition(target, withColumns(fields, spec), schemas));
+                (target, plan) ->
+                    definition(
+                        target,
+                        withColumns(CreateAsSelect.fieldsOf(plan, List.of()), spec),
+                        schemas));
   }
 
   private static StructField withSparkCollation(StructField field) {

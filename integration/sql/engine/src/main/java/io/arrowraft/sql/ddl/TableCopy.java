@@ -148,12 +148,30 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table, boolean altering
     return row -> conversion.apply(operand.eval(row), operand.dataType(), adjustments);
   }
 
+  /** As in MySQL, 0 requests a generated key, unless an altered column was generated already. */
+  private boolean replacesZero(ResultColumn given) {
+    SessionState session = schemas.context().session();
+    return session.dialect() == Dialect.MYSQL
+        && !session.modes().contains(SqlMode.NO_AUTO_VALUE_ON_ZERO)
+        && !(altering
+            && given
+                .source()
+                .flatMap(
+                    source ->
+                        source.table().column(source.column()).flatMap(source.table()::identityOf))
+                .isPresent());
+  }
+
   private Function<InternalRow, Object> valueOf(
       TableSchema table, Column column, List<ResultColumn> given) {
 
     for (int i = 0; i < given.size(); i++) {
       if (given.get(i).name().equalsIgnoreCase(column.name())) {
-        return converted(i, given.get(i), column);
+        Function<InternalRow, Object> value = converted(i, given.get(i), column);
+        return table.identityOf(column).isPresent() && replacesZero(given.get(i))
+            ? value.andThen(
+                key -> key instanceof Number number && number.longValue() == 0 ? null : key)
+            : value;
       }
     }
     if (column.isComputed() || table.identityOf(column).isPresent()) {

@@ -95,8 +95,14 @@ sealed interface TableElement {
 
   record PrimaryKeySpec(List<String> columns) implements TableElement {}
 
-  record IndexSpec(Optional<String> name, boolean unique, List<String> columns)
-      implements TableElement {}
+  /** An index. {@code descending} lists the columns that are declared with {@code DESC}. */
+  record IndexSpec(
+      Optional<String> name, boolean unique, List<String> columns, List<String> descending)
+      implements TableElement {
+    IndexSpec(Optional<String> name, boolean unique, List<String> columns) {
+      this(name, unique, columns, List.of());
+    }
+  }
 
   /** A check that the statement declares. */
   record ConditionSpec(Optional<String> name, Expr condition, boolean enforced)

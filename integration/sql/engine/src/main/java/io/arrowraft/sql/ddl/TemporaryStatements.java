@@ -4,13 +4,13 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.SqlQuoting;
+import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.TemporaryTables;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.table.TableName;
 import java.util.List;
-import org.apache.spark.sql.types.StructField;
 
 /** {@code CREATE} and {@code DROP TEMPORARY TABLE}, which run in the open transaction. */
 final class TemporaryStatements {
@@ -54,7 +54,7 @@ final class TemporaryStatements {
 
   /** Inserts the rows, because the open transaction would not see rows that were staged later. */
   static UpdateResult createAsSelect(
-      SchemaExecutor schemas, TableDefinition table, List<StructField> columns, SqlText query) {
+      SchemaExecutor schemas, TableDefinition table, List<ResultColumn> columns, SqlText query) {
     TableName stored = store(schemas, table);
     UpdateResult result =
         schemas.write(
@@ -62,7 +62,7 @@ final class TemporaryStatements {
                 "INSERT INTO %s (%s) %s"
                     .formatted(
                         SqlQuoting.table(stored),
-                        SqlQuoting.identifiers(columns.stream().map(StructField::name).toList()),
+                        SqlQuoting.identifiers(columns.stream().map(ResultColumn::name).toList()),
                         query.source()),
                 query.dialect(),
                 query.options()));

@@ -32,7 +32,7 @@ final class KeyRelations {
               key.name(),
               ++position,
               column,
-              "A",
+              key.descendingIn(table).contains(column) ? "D" : "A",
               null,
               key.prefixLength(position - 1),
               null,

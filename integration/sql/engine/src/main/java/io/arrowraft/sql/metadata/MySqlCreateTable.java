@@ -44,7 +44,12 @@ final class MySqlCreateTable {
           key.isPrimary()
               ? "PRIMARY KEY"
               : (key.unique() ? "UNIQUE KEY " : "KEY ") + identifier(key.name());
-      lines.add(kind + " (" + String.join(",", key.parts(SqlQuoting::identifier)) + ")");
+      List<String> parts = new ArrayList<>(key.parts(SqlQuoting::identifier));
+      for (String column : key.descendingIn(table)) {
+        int position = key.columns().indexOf(column);
+        parts.set(position, parts.get(position) + " DESC");
+      }
+      lines.add(kind + " (" + String.join(",", parts) + ")");
     }
     // MySQL lists constraints by name, and schema reflection keeps this order.
     TableKey.foreignKeys(table).stream()

@@ -55,7 +55,9 @@ final class ServerRelations {
     collation(rows, "latin1_bin", 47, false, 1);
     collation(rows, "latin1_swedish_ci", 8, true, 1);
     collation(rows, "utf8mb3_bin", 83, false, 1);
+    collation(rows, "utf8mb3_esperanto_ci", 209, false, 8);
     collation(rows, "utf8mb3_general_ci", 33, true, 1);
+    collation(rows, "utf8mb3_swedish_ci", 200, false, 8);
     collation(rows, "utf8mb3_unicode_520_ci", 214, false, 8);
     collation(rows, "utf8mb3_unicode_ci", 192, false, 8);
     collation(rows, "utf8mb4_0900_ai_ci", 255, true, 0);
@@ -63,7 +65,9 @@ final class ServerRelations {
     collation(rows, "utf8mb4_0900_as_cs", 278, false, 0);
     collation(rows, "utf8mb4_0900_bin", 309, false, 1);
     collation(rows, "utf8mb4_bin", 46, false, 1);
+    collation(rows, "utf8mb4_esperanto_ci", 241, false, 8);
     collation(rows, "utf8mb4_general_ci", 45, false, 1);
+    collation(rows, "utf8mb4_swedish_ci", 232, false, 8);
     collation(rows, "utf8mb4_unicode_520_ci", 246, false, 8);
     collation(rows, "utf8mb4_unicode_ci", 224, false, 8);
   }

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.metadata;
 
 import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnProperties;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
@@ -88,6 +89,21 @@ public record TableKey(
 
   public List<String> parts() {
     return parts(name -> name);
+  }
+
+  /**
+   * Returns the name of the table property that marks a column of an index as {@code DESC}. The
+   * direction is only reported: entries are stored in ascending order.
+   */
+  public static String descendingProperty(String index, String column) {
+    return ColumnProperties.name("descending-in-" + index, column);
+  }
+
+  /** Returns the columns that were declared with {@code DESC}. */
+  public List<String> descendingIn(TableSchema table) {
+    return columns.stream()
+        .filter(column -> table.properties().containsKey(descendingProperty(name, column)))
+        .toList();
   }
 
   public boolean isPrimary() {
