@@ -43,6 +43,11 @@ class Runner(DiscoverRunner):
     def get_resultclass(self):
         return Result
 
+    def build_suite(self, *args, **kwargs):
+        # Without indexes on expressions, this test fails and leaves its index in a model that later tests use.
+        last = "test_composed_func_transform_index_with_fk"
+        return self.test_suite(sorted(super().build_suite(*args, **kwargs), key=lambda test: test.id().endswith(last)))
+
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as directory:

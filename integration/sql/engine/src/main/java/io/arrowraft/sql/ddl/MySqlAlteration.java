@@ -88,8 +88,10 @@ final class MySqlAlteration {
   void add(TableElement element) {
     if (element instanceof IndexSpec index) {
       addIndex(index);
-      ImplicitIndexes.supersededBy(changes, index.columns())
-          .forEach(name -> dropIndex(name, false));
+      // As in MySQL, a descending column does not replace an ascending one.
+      List<String> ascending =
+          index.columns().stream().takeWhile(part -> !index.descending().contains(part)).toList();
+      ImplicitIndexes.supersededBy(changes, ascending).forEach(name -> dropIndex(name, false));
     } else if (element instanceof ConditionSpec check) {
       addCheck(
           check

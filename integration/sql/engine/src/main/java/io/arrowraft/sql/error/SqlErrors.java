@@ -2,6 +2,7 @@ package io.arrowraft.sql.error;
 
 import io.arrowraft.catalog.change.SchemaChangeException;
 import io.arrowraft.client.error.ArrowraftException;
+import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.OverloadedException;
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.pd.client.PdException;
@@ -176,7 +177,10 @@ public final class SqlErrors {
                   ? SqlError.CLUSTER_UNAVAILABLE
                   : SqlError.INVALID_ARGUMENT;
         };
-    String message = failure.getMessage();
+    // Some frameworks recognize a deadlock by MySQL's words.
+    String message =
+        (failure.code() == ErrorCode.DEADLOCK ? "Deadlock found when trying to get lock. " : "")
+            + failure.getMessage();
     // The remedies of the other errors are in their messages, or refer to the Java API.
     boolean addRemedy = error == SqlError.DEADLOCK || error == SqlError.CLUSTER_UNAVAILABLE;
     return new SqlException(
