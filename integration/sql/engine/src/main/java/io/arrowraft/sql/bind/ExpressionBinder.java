@@ -148,7 +148,8 @@ final class ExpressionBinder {
 
   private Expression single(Expr written) {
     if (written instanceof Expr.Constant constant) {
-      return new Literal(constant.value().value(), constant.value().type());
+      Literal literal = new Literal(constant.value().value(), constant.value().type());
+      return constant.digits() ? MysqlFunctions.asDigits(literal) : literal;
     } else if (written instanceof Expr.Parameter parameter) {
       return planning.parameter(parameter.slot());
     } else if (written instanceof Expr.Variable variable) {

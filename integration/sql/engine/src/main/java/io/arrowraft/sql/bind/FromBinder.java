@@ -37,7 +37,8 @@ import scala.Option;
 
 /** Binds the table references of one query block. */
 final class FromBinder {
-  private static final int TABLES_MAX = 61;
+  /** MySQL allows 61, and SQLite 64. */
+  private static final int TABLES_MAX = 64;
 
   private final QueryBinder queries;
   private final Block block;

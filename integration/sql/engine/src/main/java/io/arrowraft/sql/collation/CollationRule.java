@@ -26,6 +26,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Generate;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Window;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
 import scala.Option;
 import scala.PartialFunction;
 import scala.Tuple2;
@@ -101,16 +102,8 @@ public final class CollationRule {
   }
 
   private LogicalPlan rewriteOperator(LogicalPlan node) {
-    list(node.expressions())
-        .forEach(each -> Trees.nodes(each, PerRowValue.class).forEach(collations::put));
     LogicalPlan result =
-        node.transformExpressionsUp(
-                everywhere(
-                    each ->
-                        each instanceof SubqueryExpression subquery
-                            ? subquery.withNewPlan(rewrite(subquery.plan()))
-                            : each))
-            .transformExpressionsUp(everywhere(expressions::rewrite));
+        withRewrittenSubqueries(node).transformExpressionsUp(everywhere(expressions::rewrite));
     collations.add(result);
     if (result instanceof Distinct distinct && result.output().exists(collations::isCollated)) {
       List<Attribute> columns = list(result.output());
@@ -130,6 +123,20 @@ public final class CollationRule {
               Map.of("partitionSpec", old -> window.partitionSpec().map(collations::keyOf)));
     }
     return result;
+  }
+
+  private LogicalPlan withRewrittenSubqueries(LogicalPlan node) {
+    if (!node.containsPattern(TreePattern.PLAN_EXPRESSION())) {
+      return node;
+    }
+    list(node.expressions())
+        .forEach(each -> Trees.nodes(each, PerRowValue.class).forEach(collations::put));
+    return node.transformExpressionsUp(
+        everywhere(
+            each ->
+                each instanceof SubqueryExpression subquery
+                    ? subquery.withNewPlan(rewrite(subquery.plan()))
+                    : each));
   }
 
   /** Removes the calls of {@link MysqlCollations#collate}, once the rule has been applied. */

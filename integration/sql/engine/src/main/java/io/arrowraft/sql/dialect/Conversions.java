@@ -51,6 +51,7 @@ import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.Rint;
 import org.apache.spark.sql.catalyst.expressions.Round;
 import org.apache.spark.sql.catalyst.expressions.variant.ToVariantObject;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DayTimeIntervalType;
@@ -67,6 +68,8 @@ final class Conversions {
 
   /** Every number with this many digits is a BIGINT. */
   static final int BIGINT_DIGITS = 18;
+
+  static final TreeNodeTag<Boolean> DIGITS = new TreeNodeTag<>("arrowraft.digits");
 
   private Conversions() {}
 
@@ -120,7 +123,13 @@ final class Conversions {
     } else if (isFloating(value)) {
       return cast(value, DOUBLE);
     } else if (isBinary(value) && isConstant(value) && value.children().isEmpty()) {
-      return Decimals.unsigned(invoke(MysqlNumbers.class, "hexadecimalLiteral", BIGINT, value));
+      return Decimals.unsigned(
+          invoke(
+              MysqlNumbers.class,
+              "hexadecimalLiteral",
+              BIGINT,
+              value,
+              literal(value.containsTag(DIGITS))));
     } else if (isString(value) || isBinary(value) || isJson(value)) {
       return lenient(MysqlConversions.class, "toDouble", DOUBLE, numberText(value));
     } else if (isDateOrTimestamp(value) || isTime(value)) {

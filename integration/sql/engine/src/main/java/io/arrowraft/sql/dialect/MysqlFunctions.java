@@ -198,6 +198,12 @@ public final class MysqlFunctions {
     return MysqlArithmetic.finite(value);
   }
 
+  /** Marks a binary literal whose bytes are the digits of a number, even if they spell another. */
+  public static Expression asDigits(Expression literal) {
+    literal.setTagValue(Conversions.DIGITS, true);
+    return literal;
+  }
+
   /** Converts a value to a number. */
   public static Expression number(Expression value) {
     return Conversions.number(value);

@@ -6,12 +6,15 @@ import io.arrowraft.sql.execute.access.ScanHints;
 import io.arrowraft.sql.execute.join.JoinCondition;
 import io.arrowraft.sql.execute.join.JoinKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -84,7 +87,12 @@ record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, Scan
     }
     JoinOrder left = start(join.left(), hints, costs);
     if (type instanceof ExistenceJoin existence) {
-      return left.then(join.right(), JoinKind.EXISTENCE, conjuncts, existence.exists(), costs);
+      return left.then(
+          join.right(),
+          JoinKind.EXISTENCE,
+          left.condition(join.right(), conjuncts),
+          existence.exists(),
+          costs);
     } else if (type instanceof LeftSemi$) {
       JoinOrder direct = left.then(join.right(), JoinKind.SEMI, conjuncts, costs);
       return reversed(join, direct.steps.get(0).condition(), hints, costs)
@@ -155,8 +163,9 @@ record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, Scan
             .toList();
     JoinOrder best = null;
     for (JoinOrder start : starts) {
-      JoinOrder order = start.completed(inputs, conjuncts, costs);
-      best = best == null || order.cost.work() < best.cost.work() ? order : best;
+      double workMax = best == null ? Double.POSITIVE_INFINITY : best.cost.work();
+      JoinOrder order = start.completed(inputs, conjuncts, workMax, costs);
+      best = best == null || order.cost.work() < workMax ? order : best;
     }
     return best;
   }
@@ -200,31 +209,50 @@ record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, Scan
         || node instanceof IsNotNull);
   }
 
+  /** Adds the other inputs, but stops as soon as the work exceeds {@code workMax}. */
   private JoinOrder completed(
-      List<LogicalPlan> inputs, List<Expression> conjuncts, PlanCosts costs) {
+      List<LogicalPlan> inputs, List<Expression> conjuncts, double workMax, PlanCosts costs) {
     List<LogicalPlan> remaining = new ArrayList<>(inputs);
     remaining.remove(first);
-    List<Expression> unapplied = conjuncts;
+    Map<ExprId, LogicalPlan> owners = new HashMap<>();
+    remaining.forEach(
+        input -> Trees.list(input.output()).forEach(column -> owners.put(column.exprId(), input)));
+    List<Pending> pending = new ArrayList<>();
+    conjuncts.forEach(conjunct -> pending.add(Pending.of(conjunct, owners)));
+    AttributeSet columns = first.outputSet();
     JoinOrder order = this;
-    while (!remaining.isEmpty()) {
+    while (!remaining.isEmpty() && order.cost.work() <= workMax) {
+      List<Pending> near = pending.stream().filter(each -> each.missing().size() <= 1).toList();
       JoinOrder best = null;
-      List<Expression> bestRest = null;
       for (LogicalPlan input : remaining) {
-        AttributeSet available = order.columns().$plus$plus(input.outputSet());
-        Map<Boolean, List<Expression>> parts =
-            unapplied.stream()
-                .collect(Collectors.partitioningBy(each -> each.references().subsetOf(available)));
-        JoinOrder next = order.then(input, JoinKind.INNER, parts.get(true), costs);
-        if (best == null || next.rank() < best.rank()) {
-          best = next;
-          bestRest = parts.get(false);
+        List<Expression> applicable = new ArrayList<>();
+        for (Pending each : near) {
+          if (each.missing().isEmpty() || each.missing().contains(input)) {
+            applicable.add(each.conjunct());
+          }
         }
+        JoinCondition condition = JoinCondition.of(applicable, columns, input.outputSet());
+        JoinOrder next = order.then(input, JoinKind.INNER, condition, null, costs);
+        best = best == null || next.rank() < best.rank() ? next : best;
       }
       order = best;
-      unapplied = bestRest;
-      remaining.remove(order.steps.get(order.steps.size() - 1).input());
+      LogicalPlan added = order.steps.get(order.steps.size() - 1).input();
+      remaining.remove(added);
+      columns = columns.$plus$plus(added.outputSet());
+      pending.forEach(each -> each.missing().remove(added));
+      pending.removeIf(each -> each.missing().isEmpty());
     }
     return order;
+  }
+
+  /** A conjunct, and the inputs that must be joined before it can be evaluated. */
+  private record Pending(Expression conjunct, Set<LogicalPlan> missing) {
+    static Pending of(Expression conjunct, Map<ExprId, LogicalPlan> owners) {
+      Set<LogicalPlan> missing = Collections.newSetFromMap(new IdentityHashMap<>(2));
+      conjunct.references().foreach(column -> missing.add(owners.get(column.exprId())));
+      missing.remove(null);
+      return new Pending(conjunct, missing);
+    }
   }
 
   /** Returns whether the joins are likely to discard many rows of the first input. */
@@ -254,26 +282,22 @@ record JoinOrder(LogicalPlan first, ScanHints firstHints, List<Step> steps, Scan
     return new JoinOrder(input, own, List.of(), costs.of(input, own));
   }
 
-  private AttributeSet columns() {
-    AttributeSet columns = first.outputSet();
-    for (Step step : steps) {
-      columns = columns.$plus$plus(step.input().outputSet());
-    }
-    return columns;
+  /** Splits the condition of a join of the first input with a second one. */
+  private JoinCondition condition(LogicalPlan second, List<Expression> conjuncts) {
+    return JoinCondition.of(conjuncts, first.outputSet(), second.outputSet());
   }
 
   private JoinOrder then(
       LogicalPlan input, JoinKind kind, List<Expression> conjuncts, PlanCosts costs) {
-    return then(input, kind, conjuncts, null, costs);
+    return then(input, kind, condition(input, conjuncts), null, costs);
   }
 
   private JoinOrder then(
       LogicalPlan input,
       JoinKind kind,
-      List<Expression> conjuncts,
+      JoinCondition condition,
       Attribute exists,
       PlanCosts costs) {
-    JoinCondition condition = JoinCondition.of(conjuncts, columns(), input.outputSet());
     ScanCost perKey = null;
     if (!condition.keys().isEmpty() && !condition.nullAware() && kind != JoinKind.FULL) {
       ScanHints.Lookup lookup = new ScanHints.Lookup(condition.innerKeys(), List.of());

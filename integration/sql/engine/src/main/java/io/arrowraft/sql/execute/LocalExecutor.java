@@ -124,6 +124,10 @@ public final class LocalExecutor {
     }
   }
 
+  public StoredSizes sizes() {
+    return sizes;
+  }
+
   /** Returns the operator tree as indented lines. It locks nothing. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
     Pool pool = pool(plan, context);

@@ -168,20 +168,10 @@ final class BlockOptimizer {
   }
 
   private static LogicalPlan once(List<Rule<LogicalPlan>> rules, LogicalPlan initial) {
-    LogicalPlan plan = initial;
-    for (Rule<LogicalPlan> rule : rules) {
-      plan = rule.apply(plan);
-    }
-    return plan;
+    return FixedPointOptimizer.repeat(rules, 1, initial);
   }
 
   private static LogicalPlan repeat(List<Rule<LogicalPlan>> rules, LogicalPlan initial) {
-    LogicalPlan plan = initial;
-    LogicalPlan before = null;
-    for (int pass = 0; pass < PASSES_MAX && (before == null || !plan.fastEquals(before)); pass++) {
-      before = plan;
-      plan = once(rules, plan);
-    }
-    return plan;
+    return FixedPointOptimizer.repeat(rules, PASSES_MAX, initial);
   }
 }

@@ -48,7 +48,8 @@ public final class CatalystSetup {
             FakeV2SessionCatalog$.MODULE$,
             new SessionCatalog(
                 empty, rules.functions(), rules.tableFunctions(), settings(ZoneOffset.UTC)));
-    optimizer = new Optimizer(catalogs) {};
+    optimizer =
+        SQLConf.withExistingConf(settings(ZoneOffset.UTC), () -> new FixedPointOptimizer(catalogs));
   }
 
   /** Returns the settings under which the plans of a time zone are created and evaluated. */

@@ -26,6 +26,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Offset;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Window;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
 import scala.Option;
 import scala.collection.immutable.Seq;
 
@@ -40,7 +41,9 @@ final class CorrelatedLimits {
   private CorrelatedLimits() {}
 
   static LogicalPlan rewrite(LogicalPlan resolved) {
-    return PlanTrees.transform(resolved, CorrelatedLimits::rewriteNode);
+    return resolved.containsPattern(TreePattern.PLAN_EXPRESSION())
+        ? PlanTrees.transform(resolved, CorrelatedLimits::rewriteNode)
+        : resolved;
   }
 
   private static LogicalPlan rewriteNode(LogicalPlan node) {

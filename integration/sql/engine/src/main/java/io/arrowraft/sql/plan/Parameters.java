@@ -111,16 +111,12 @@ final class Parameters {
     return pinned.get(lifted.size()) && !sessionValues.isEmpty();
   }
 
-  /** Replaces the resolved expressions that the optimizer would evaluate during planning. */
-  LogicalPlan replaceSessionValues(LogicalPlan analyzed) {
-    return PlanTrees.transformExpressions(analyzed, this::replaceSessionValue);
-  }
-
-  private Expression replaceSessionValue(Expression expression) {
-    Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
+  /** Replaces a resolved expression that the optimizer would evaluate during planning. */
+  Expression replaceSessionValue(Expression expression) {
     if (expression instanceof CurrentTimestampLike) {
       return of(SessionValue.TIME);
     } else if (expression instanceof CurrentDate || expression instanceof LocalTimestamp) {
+      Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
       Option<String> own = ((TimeZoneAwareExpression) expression).timeZoneId();
       return new Cast(of(SessionValue.TIME), expression.dataType(), own.orElse(() -> zone));
     } else if (expression instanceof CurrentUser) {

@@ -14,11 +14,13 @@ import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal$;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.plans.logical.UnionBase;
 import org.apache.spark.sql.catalyst.plans.logical.UnresolvedWith;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.catalyst.trees.TreeNode;
 import scala.Option;
 import scala.Tuple3;
 
@@ -50,13 +52,24 @@ public final class PlanTrees {
   /** Returns all expressions of a plan, with their parts. */
   public static List<Expression> expressions(LogicalPlan plan) {
     List<Expression> all = new ArrayList<>();
-    transformExpressions(
-        plan,
-        expression -> {
-          all.add(expression);
-          return expression;
-        });
+    collect(plan, all);
     return all;
+  }
+
+  private static void collect(TreeNode<?> node, List<Expression> all) {
+    for (Object child : list(node.children())) {
+      collect((TreeNode<?>) child, all);
+    }
+    if (node instanceof UnresolvedWith with) {
+      list(with.cteRelations()).forEach(table -> collect(table._2(), all));
+    } else if (node instanceof SubqueryExpression subquery) {
+      collect(subquery.plan(), all);
+    }
+    if (node instanceof LogicalPlan plan) {
+      list(plan.expressions()).forEach(expression -> collect(expression, all));
+    } else {
+      all.add((Expression) node);
+    }
   }
 
   /** Returns the expression that computes a column, or the column of a leaf or a union. */

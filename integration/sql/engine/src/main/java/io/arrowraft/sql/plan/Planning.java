@@ -257,8 +257,8 @@ public final class Planning {
     CatalystSetup catalyst = CatalystSetup.INSTANCE;
     LogicalPlan analyzed =
         PlanTrees.transformExpressions(
-            CorrelatedLimits.rewrite(parameters.replaceSessionValues(resolved)),
-            ConstantCall::unwrap);
+            CorrelatedLimits.rewrite(resolved),
+            node -> ConstantCall.unwrap(parameters.replaceSessionValue(node)));
     if (relations.readsSystemTables()) {
       analyzed = parameters.bind(analyzed);
       analyzed =
@@ -283,17 +283,18 @@ public final class Planning {
   private LogicalPlan collate(LogicalPlan analyzed, List<Expression> expressions) {
     boolean mysql = text.dialect() == Dialect.MYSQL;
     String ofConstants = mysql ? context.session().collation() : MysqlCollations.BINARY;
+    boolean explicit = expressions.stream().anyMatch(MysqlCollations::isCollate);
     boolean collates =
         !ofConstants.equals(MysqlCollations.BINARY)
             || (mysql && relations.readsSystemTables())
-            || expressions.stream().anyMatch(MysqlCollations::isCollate)
+            || explicit
             || relations.tables().stream()
                 .flatMap(table -> table.columns().stream())
                 .anyMatch(column -> column.collation().isPresent());
-    return collates
-        ? PlanTrees.transformExpressions(
-            CollationRule.apply(analyzed, ofConstants), CollationRule::withoutCollate)
-        : analyzed;
+    LogicalPlan collated = collates ? CollationRule.apply(analyzed, ofConstants) : analyzed;
+    return explicit
+        ? PlanTrees.transformExpressions(collated, CollationRule::withoutCollate)
+        : collated;
   }
 
   /** Returns a bound on the slots of the statement's parameters. A plan may use later ones. */

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.route;
 
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.correlation.FirstOccurrence;
@@ -8,6 +9,7 @@ import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.plan.SessionCall;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,6 +22,7 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
  *
  * @param current the tables that are read at the statement's timestamp
  * @param unlocked those of them that are read without locks
+ * @param scanned the rows of the table of each scan; empty if the query has other sources of rows
  * @param locks whether the query locks rows
  * @param perRow whether a subquery runs for each row
  * @param usesSession whether the query has a {@link SessionCall}
@@ -28,17 +31,31 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 record PlanSources(
     List<TableName> current,
     List<TableName> unlocked,
+    List<KeyRange> scanned,
     boolean locks,
     boolean perRow,
     boolean usesSession,
     boolean distinctRecursion) {
   static PlanSources of(LogicalPlan plan) {
+    List<LogicalPlan> leaves = new ArrayList<>();
+    collect(plan, leaves);
     List<SqlTable> tables = new ArrayList<>();
-    collect(plan, tables);
+    for (LogicalPlan leaf : leaves) {
+      if (leaf instanceof DataSourceV2Relation relation
+          && relation.table() instanceof SqlTable table) {
+        tables.add(table);
+      }
+    }
+    List<KeyRange> scanned =
+        tables.stream()
+            .filter(table -> table.timestamp().isEmpty())
+            .map(table -> TableKeys.tableRange(table.tableSchema().tableId()))
+            .toList();
     List<Expression> expressions = PlanTrees.expressions(plan);
     return new PlanSources(
         currentOf(tables.stream()),
         currentOf(tables.stream().filter(table -> table.lock().isEmpty())),
+        scanned.size() == leaves.size() ? scanned : List.of(),
         tables.stream().anyMatch(table -> table.lock().isPresent()),
         expressions.stream().anyMatch(PerRowValue.class::isInstance),
         expressions.stream().anyMatch(SessionCall.class::isInstance),
@@ -53,13 +70,12 @@ record PlanSources(
         .toList();
   }
 
-  private static void collect(LogicalPlan node, List<SqlTable> tables) {
-    if (node instanceof DataSourceV2Relation relation
-        && relation.table() instanceof SqlTable table) {
-      tables.add(table);
+  private static void collect(LogicalPlan node, List<LogicalPlan> leaves) {
+    if (node.children().isEmpty()) {
+      leaves.add(node);
     }
-    Trees.list(node.children()).forEach(child -> collect(child, tables));
-    Trees.list(node.subqueries()).forEach(subquery -> collect(subquery, tables));
+    Trees.list(node.children()).forEach(child -> collect(child, leaves));
+    Trees.list(node.subqueries()).forEach(subquery -> collect(subquery, leaves));
   }
 
   /** Returns why only the server can run the query in a statement, or null if any route can. */

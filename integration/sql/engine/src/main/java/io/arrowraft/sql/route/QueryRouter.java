@@ -90,6 +90,7 @@ public final class QueryRouter implements AutoCloseable {
 
   /** Returns the lines of {@code EXPLAIN}: the route and its reason, then the operators. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
+    local.sizes().discardCounts();
     RouteSelector.Choice choice = selector.choose(plan, parameters, context);
     if (choice.prepared() != null) {
       choice.prepared().close();

@@ -3,11 +3,13 @@ package io.arrowraft.sql.route;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.config.Configuration;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.LocalExecutor;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.session.StatementContext;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -67,7 +69,8 @@ final class RouteSelector {
   }
 
   Choice choose(QueryPlan plan, Object[] parameters, StatementContext context) {
-    String localOnly = sources(plan).localOnly(context);
+    PlanSources read = sources(plan);
+    String localOnly = read.localOnly(context);
     if (localOnly != null) {
       local.unsupported(plan, context).ifPresent(why -> reject(why, localOnly));
       return new Choice(Route.LOCAL, () -> localOnly, false, null);
@@ -77,13 +80,27 @@ final class RouteSelector {
       return forced(Route.valueOf(forced.toUpperCase(Locale.ROOT)), plan, parameters, context);
     }
     Optional<LocalExecutor.Execution> prepared = local.prepare(plan, parameters, context);
-    long localRows = prepared.isEmpty() ? Long.MAX_VALUE : prepared.get().estimateRowsRead();
+    long localRows =
+        prepared.isEmpty() ? Long.MAX_VALUE : estimateRows(prepared.get(), read.scanned(), context);
     if (prepared.isPresent() && localRows <= localRowsMax) {
       return new Choice(
           Route.LOCAL, () -> "reads about " + rows(localRows), true, null, prepared.get());
     }
     prepared.ifPresent(LocalExecutor.Execution::close);
     return analytical(coprocessor.plan(plan, parameters, context), localRows);
+  }
+
+  /** The estimates for nested joins multiply, so they can far exceed the sizes of small tables. */
+  private long estimateRows(
+      LocalExecutor.Execution execution, List<KeyRange> tables, StatementContext context) {
+    if (tables.isEmpty()) {
+      return execution.estimateRowsRead();
+    }
+    long known = local.sizes().rowsOfSmallTables(tables, false, context.startMicros());
+    long rows = known <= localRowsMax ? known : execution.estimateRowsRead();
+    return rows <= localRowsMax
+        ? rows
+        : Math.min(rows, local.sizes().rowsOfSmallTables(tables, true, context.startMicros()));
   }
 
   private Choice analytical(CoprocessorRoute.Execution execution, long localRows) {

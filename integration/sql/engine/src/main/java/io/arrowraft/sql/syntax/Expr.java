@@ -9,7 +9,16 @@ public sealed interface Expr {
   /** Starts the names of the calls that stand for operators and special syntax. */
   String OPERATOR = "mysql$";
 
-  record Constant(SqlValue value) implements Expr {}
+  /**
+   * A literal.
+   *
+   * @param digits whether it is written as {@code 0x31} or {@code b'1'}, which are also numbers
+   */
+  record Constant(SqlValue value, boolean digits) implements Expr {
+    public Constant(SqlValue value) {
+      this(value, false);
+    }
+  }
 
   /** A value that was taken out of the text. */
   record Parameter(int slot) implements Expr {}

@@ -232,7 +232,10 @@ final class ExpressionParser {
   private Expr primary() {
     return switch (in.peek().kind()) {
       case NUMBER -> number(false);
-      case STRING, BINARY -> new Expr.Constant(in.literal());
+      case STRING, BINARY -> {
+        boolean digits = in.atDigits();
+        yield new Expr.Constant(in.literal(), digits);
+      }
       case PARAMETER -> new Expr.Parameter(Integer.parseInt(in.next().text()));
       case VARIABLE ->
           new Expr.Variable(in.userVariable(), in.accept(":=") ? nested(this::expression) : null);

@@ -31,6 +31,12 @@ public final class TokenCursor {
     return text.options().contains(option);
   }
 
+  /** Returns whether the next token is a hexadecimal or bit literal without {@code _binary}. */
+  public boolean atDigits() {
+    return peek().kind() == Kind.BINARY
+        && "0xXbB".indexOf(text.source().charAt(peek().start())) >= 0;
+  }
+
   public int position() {
     return position;
   }

@@ -141,6 +141,18 @@ class AccessPathTest {
   }
 
   @Test
+  void estimatesOneRowForEachTableInAChainOfLookups() {
+    StringBuilder query = new StringBuilder("EXPLAIN SELECT u63.email FROM users u0");
+    for (int i = 1; i < 64; i++) {
+      query.append(" JOIN users u%d ON u%<d.id = u%d.team".formatted(i, i - 1));
+    }
+    try (TestSession routed = sql.another()) {
+      assertThat(routed.rows(query + " WHERE u0.id = 600").get(0))
+          .isEqualTo("Route: local (reads about 64 rows)");
+    }
+  }
+
+  @Test
   void explainsOperatorsIndexesAndLocks() {
     assertThat(
             LocalSessions.explain(

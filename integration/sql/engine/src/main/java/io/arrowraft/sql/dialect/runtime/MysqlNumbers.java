@@ -88,9 +88,12 @@ public final class MysqlNumbers {
     return number == 1;
   }
 
-  /** Reads {@code 0x0100} as 256. The same bytes can also come from a binary string. */
-  public static long hexadecimalLiteral(byte[] bytes) {
-    if (bytes.length > Long.BYTES || tryParse(UTF8String.fromBytes(bytes)) != null) {
+  /**
+   * Reads {@code 0x0100} as 256. Unless {@code certain}, the bytes can also come from a binary
+   * string.
+   */
+  public static long hexadecimalLiteral(byte[] bytes, boolean certain) {
+    if (bytes.length > Long.BYTES || (!certain && tryParse(UTF8String.fromBytes(bytes)) != null)) {
       throw SqlError.INVALID_VALUE.exception(
           "The binary string 0x%s is too long or ambiguous as a number. Write it in decimal.",
           HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 2 * Long.BYTES)));

@@ -337,9 +337,25 @@ public final class JoinOperator extends LocalOperator {
 
   @Override
   public double estimateRowsRead() {
-    double outerRows = outer.estimateRowsRead();
-    double innerRows = inner.estimateRowsRead();
-    return outerRows + (definition.lookup() != null ? outerRows * innerRows : innerRows);
+    return estimate().read();
+  }
+
+  /** The next join looks up only the returned rows, not all that earlier joins have read. */
+  private record Estimate(double read, double returned) {
+    static Estimate of(LocalOperator rows) {
+      if (rows instanceof JoinOperator join) {
+        return join.estimate();
+      }
+      double read = rows.estimateRowsRead();
+      return new Estimate(read, read);
+    }
+  }
+
+  private Estimate estimate() {
+    Estimate before = Estimate.of(outer);
+    double innerRows =
+        inner.estimateRowsRead() * (definition.lookup() == null ? 1 : before.returned());
+    return new Estimate(before.read() + innerRows, Math.max(before.returned(), innerRows));
   }
 
   @Override
