@@ -10,19 +10,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The visible part of the catalog that a query names: everything, one namespace or one table. */
+/** The visible part of the catalog that a query names: some tables of one or all namespaces. */
 final class CatalogScope {
   private final StatementContext context;
   private final Optional<String> namespace;
   private final Optional<String> table;
+  private final Predicate<String> tables;
   private CatalogReader catalog;
 
-  CatalogScope(StatementContext context, Optional<String> namespace, Optional<String> table) {
+  /**
+   * @param table the only name that {@code tables} can accept, if it is known
+   */
+  CatalogScope(
+      StatementContext context,
+      Optional<String> namespace,
+      Optional<String> table,
+      Predicate<String> tables) {
     this.context = context;
     this.namespace = namespace;
     this.table = table;
+    this.tables = tables;
   }
 
   StatementContext context() {
@@ -56,7 +66,10 @@ final class CatalogScope {
   List<TableSchema> tables() {
     return table.isPresent()
         ? named().flatMap(name -> catalog().table(name).stream()).toList()
-        : namespaces().stream().flatMap(each -> catalog().schemas(each).stream()).toList();
+        : namespaces().stream()
+            .flatMap(each -> catalog().schemas(each).stream())
+            .filter(schema -> tables.test(schema.name()))
+            .toList();
   }
 
   Map<TableName, ViewDefinition> views() {
@@ -73,7 +86,7 @@ final class CatalogScope {
 
   List<SystemRelation> systemTables() {
     return SystemTables.ofInformationSchema().stream()
-        .filter(each -> hasNamespace(InformationSchema.NAME) && hasTable(each.name()))
+        .filter(each -> hasNamespace(InformationSchema.NAME) && tables.test(each.name()))
         .toList();
   }
 
@@ -88,14 +101,10 @@ final class CatalogScope {
   private Stream<TableName> names(Function<String, List<TableName>> listing) {
     return namespaces().stream()
         .flatMap(each -> listing.apply(each).stream())
-        .filter(name -> hasTable(name.name()));
+        .filter(name -> tables.test(name.name()));
   }
 
   private boolean hasNamespace(String name) {
     return namespace.map(name::equals).orElse(true);
-  }
-
-  private boolean hasTable(String name) {
-    return table.map(name::equals).orElse(true);
   }
 }

@@ -107,17 +107,22 @@ public final class SystemRelation implements Table {
    *
    * @param equalities the bytes that the query requires of some string columns, by the name that
    *     they have in {@link #schema}. They only limit what is read: the caller must still filter
+   * @param tables accepts the names of the tables that must be read
    * @param used accepts the names of the columns that must have values
    */
   public List<InternalRow> rows(
-      StatementContext context, Map<String, String> equalities, Predicate<String> used) {
+      StatementContext context,
+      Map<String, String> equalities,
+      Predicate<String> tables,
+      Predicate<String> used) {
     Optional<String> namespace =
         Stream.of("TABLE_SCHEMA", "CONSTRAINT_SCHEMA", "SCHEMA_NAME")
             .map(equalities::get)
             .filter(Objects::nonNull)
             .findFirst();
     CatalogScope scope =
-        new CatalogScope(context, namespace, Optional.ofNullable(equalities.get("TABLE_NAME")));
+        new CatalogScope(
+            context, namespace, Optional.ofNullable(equalities.get("TABLE_NAME")), tables);
     return SessionlessSpark.withSettingsOf(context, () -> read(scope, used));
   }
 
@@ -127,7 +132,7 @@ public final class SystemRelation implements Table {
         Stream.of(schema.fields())
             .map(each -> ResultColumn.of(each.name(), each.dataType()))
             .toList(),
-        rows(context, Map.of(), column -> true));
+        rows(context, Map.of(), table -> true, column -> true));
   }
 
   private List<InternalRow> read(CatalogScope scope, Predicate<String> used) {

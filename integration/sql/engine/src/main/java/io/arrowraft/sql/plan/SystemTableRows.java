@@ -17,9 +17,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.BoundReference;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
@@ -31,11 +34,12 @@ import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.unsafe.types.UTF8String;
 import scala.Option;
 
 /**
  * Replaces the system tables in a plan with their current rows. The plan is first optimized to find
- * the namespace, the table and the columns that the query selects, so that only their part of the
+ * the namespace, the tables and the columns that the query selects, so that only their part of the
  * catalog is read.
  */
 final class SystemTableRows {
@@ -78,13 +82,17 @@ final class SystemTableRows {
    * The part of a system table that a query reads.
    *
    * @param equalities the required values of some columns
+   * @param tables accepts the names of the tables whose rows can be selected
    */
-  private record Selection(Map<String, String> equalities, Predicate<String> columns) {
-    static final Selection ALL = new Selection(Map.of(), column -> true);
+  private record Selection(
+      Map<String, String> equalities, Predicate<String> tables, Predicate<String> columns) {
+    static final Selection ALL = new Selection(Map.of(), table -> true, column -> true);
 
     Selection or(Selection other) {
       return new Selection(
-          equalities.equals(other.equalities) ? equalities : Map.of(), columns.or(other.columns));
+          equalities.equals(other.equalities) ? equalities : Map.of(),
+          tables.or(other.tables),
+          columns.or(other.columns));
     }
   }
 
@@ -110,7 +118,7 @@ final class SystemTableRows {
               // The optimizer copies an occurrence in a WITH query that is used twice.
               selected.merge(
                   ((DataSourceV2Relation) input).table(),
-                  new Selection(equalities(child), usedColumns(node, child)),
+                  new Selection(equalities(child), tables(child), usedColumns(node, child)),
                   Selection::or);
             }
           }
@@ -126,7 +134,8 @@ final class SystemTableRows {
           Selection selection = selected.getOrDefault(table, Selection.ALL);
           List<InternalRow> rows =
               needed.contains(table)
-                  ? table.relation.rows(context, selection.equalities(), selection.columns())
+                  ? table.relation.rows(
+                      context, selection.equalities(), selection.tables(), selection.columns())
                   : List.of();
           return SparkInternals.create(LocalRelation.class, leaf.output(), seq(rows));
         });
@@ -145,6 +154,35 @@ final class SystemTableRows {
       }
     }
     return used::contains;
+  }
+
+  /** Returns the conditions of a filter that depend only on the name of a table. */
+  private static Predicate<String> tables(LogicalPlan node) {
+    Predicate<String> accepted = Selection.ALL.tables();
+    if (node instanceof Filter filter) {
+      for (Expression condition : Trees.conjuncts(filter.condition())) {
+        if (condition.references().size() == 1
+            && list(condition.references().toSeq()).get(0).name().equalsIgnoreCase("TABLE_NAME")
+            && condition.deterministic()
+            && !condition.exists(
+                part -> part instanceof Unevaluable && !(part instanceof Attribute))) {
+          Expression bound =
+              condition.transformUp(
+                  Trees.everywhere(
+                      part ->
+                          part instanceof Attribute
+                              ? new BoundReference(0, part.dataType(), false)
+                              : part));
+          accepted =
+              accepted.and(
+                  name ->
+                      Boolean.TRUE.equals(
+                          bound.eval(
+                              new GenericInternalRow(new Object[] {UTF8String.fromString(name)}))));
+        }
+      }
+    }
+    return accepted;
   }
 
   private static Map<String, String> equalities(LogicalPlan node) {

@@ -106,6 +106,12 @@ class SchemaReflectionTest {
         .singleElement()
         .asString()
         .startsWith("author|InnoDB");
+    assertThat(
+            sql.rows(
+                """
+                WITH t AS (SELECT table_name n FROM information_schema.tables WHERE table_schema = database())
+                SELECT n FROM t WHERE n LIKE 'a_th%' UNION ALL SELECT n FROM t WHERE upper(n) IN ('BOOK', 'X')"""))
+        .containsExactlyInAnyOrder("author", "book");
     try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
       assertThat(spark.rows("SHOW TABLES LIKE 'x|bo*'"))
           .containsExactly(sql.namespace() + "|book|false");
