@@ -278,13 +278,16 @@ final class StatementWriter {
     report(() -> warn(duplicateEntry(row, key, 0, null)));
   }
 
-  /** Returns MySQL's error for a duplicate, from which ORMs extract the name of the key. */
+  /**
+   * Returns MySQL's error for a duplicate. ORMs extract the name of the key from the end of the
+   * message, so it has no row number in MySQL's dialect.
+   */
   private SqlException duplicateEntry(KeyedRow row, Bytes key, long number, Throwable cause) {
     List<String> values =
         batch.positionsOf(key).stream().map(at -> WriteErrors.text(row.values()[at])).toList();
     String ending =
         WriteErrors.atRow(
-            number,
+            context.session().dialect() == Dialect.MYSQL ? 0 : number,
             "' for key '%s.%s'"
                 .formatted(
                     schema().name(), batch.indexOf(key).map(IndexSchema::name).orElse("PRIMARY")));

@@ -65,8 +65,10 @@ final class IngestionIT extends WriteFixture {
     assertThat(ingest(Mode.CREATE_OR_APPEND, rows(0, 3, 1))).isEqualTo(3);
     fails(SqlError.TABLE_EXISTS, Mode.CREATE, rows(5, 6, 1));
     assertThat(ingest(Mode.CREATE_OR_APPEND, rows(3, 2000, 1))).isEqualTo(1997);
+    sql.run("SET arrowraft_dialect = 'spark'");
     assertThat(fails(SqlError.DUPLICATE_KEY, Mode.APPEND, followedBy(rows(2000, 3500, 1), 7)))
         .endsWith("(row 1501)");
+    sql.run("SET arrowraft_dialect = DEFAULT");
     fails(SqlError.DUPLICATE_KEY, Mode.REPLACE, followedBy(rows(0, 3, 1), 1));
     assertRows("SELECT count(*) FROM t", "2000");
     try (TestSession user =

@@ -91,9 +91,9 @@ final class InsertTest extends WriteFixture {
     assertThat(sql.fails(SqlError.VALUE_TOO_LONG, prefix + "(3, 3, 'long')")).endsWith("(row 2)");
     assertThat(sql.fails(SqlError.CHECK_VIOLATED, prefix + "(3, 13, 'c')")).endsWith("(row 2)");
     assertThat(sql.fails(SqlError.DUPLICATE_KEY, prefix + "(1, 3, 'c')"))
-        .isEqualTo("Duplicate entry '1' for key 't.PRIMARY' (row 2)");
+        .isEqualTo("Duplicate entry '1' for key 't.PRIMARY'");
     assertThat(sql.fails(SqlError.DUPLICATE_KEY, prefix + "(3, 3, 'b')"))
-        .isEqualTo("Duplicate entry 'b' for key 't.by_s' (row 2)");
+        .isEqualTo("Duplicate entry 'b' for key 't.by_s'");
     sql.fails(SqlError.COLUMN_COUNT_MISMATCH, prefix + "(3, 3)");
     sql.fails(SqlError.UNKNOWN_COLUMN, "INSERT INTO t (nope) VALUES (1)");
     sql.fails(SqlError.DUPLICATE_COLUMN, "INSERT INTO t (id, ID) VALUES (1, 1)");

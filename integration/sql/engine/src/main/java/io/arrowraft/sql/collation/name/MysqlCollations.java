@@ -43,6 +43,13 @@ public final class MysqlCollations {
    */
   public static final String PROPERTY = TableProperties.MYSQL_COLLATION;
 
+  /** The closest collations to latin1's other collations. */
+  private static final Map<String, Collation> LATIN1 =
+      Map.of(
+          "latin1_general_ci", Collation.UTF8MB4_0900_AS_CI,
+          "latin1_general_cs", Collation.UTF8MB4_BIN,
+          "latin1_bin", Collation.UTF8MB4_BIN);
+
   private MysqlCollations() {}
 
   /**
@@ -53,13 +60,12 @@ public final class MysqlCollations {
     String lower = name.toLowerCase(Locale.ROOT);
     if (List.of(BINARY, OF_BYTES, "utf8_binary").contains(lower)) {
       return Optional.empty();
+    } else if (LATIN1.containsKey(lower)) {
+      return Optional.of(LATIN1.get(lower));
     }
     return Optional.of(
         Collation.named(lower)
-            .or(
-                () ->
-                    Collation.named(
-                        lower.replaceFirst("^(utf8|utf8mb3|ascii|latin1(?=_bin))_", "utf8mb4_")))
+            .or(() -> Collation.named(lower.replaceFirst("^(utf8|utf8mb3|ascii)_", "utf8mb4_")))
             .orElseThrow(
                 () ->
                     SqlError.UNKNOWN_COLLATION.exception(
