@@ -1,14 +1,11 @@
 """Installs Gitea, creates a repository, issues and a pull request, and prints what its API and pages return."""
-import base64
-import json
 import os
 import re
-import subprocess
 import tempfile
 import time
 from pathlib import Path
 
-from web import Browser, free_port, serve
+from web import Api, free_port, run, serve
 
 CONFIG = """
 I_AM_BEING_UNSAFE_RUNNING_AS_ROOT = true
@@ -32,17 +29,10 @@ ENABLED = false
 [log]
 LEVEL = Warn
 """
-HEADERS = {"Authorization": "Basic " + base64.b64encode(b"ann:long secret").decode(), "Content-Type": "application/json"}
 REPOSITORY = "repos/ann/shop/"
 
 
-def use(browser):
-    def api(path, fields="", method=None, **values):
-        status, text, _ = browser.send("/api/v1/" + path, json.dumps(values) if values else None, HEADERS, method)
-        result = json.loads(text or "[]")
-        result = result.get("data", [result]) if isinstance(result, dict) else result
-        print(path, status, [[item.get(field) for field in fields.split()] for item in result])
-
+def use(api):
     api("user/repos", "id full_name", name="shop", auto_init=True, default_branch="main")
     api("user/repos", "message", name="SHOP")
     api("orgs", "id username", username="team")
@@ -56,7 +46,7 @@ def use(browser):
     api(REPOSITORY + "pulls", "number state", title="The fix", head="fix", base="main")
     # Gitea checks a new pull request in the background, and returns 405 until it has finished.
     for _ in range(120):
-        status = browser.send(f"/api/v1/{REPOSITORY}pulls/3/merge", '{"Do": "merge"}', HEADERS)[0]
+        status = api.send(REPOSITORY + "pulls/3/merge", Do="merge")[0]
         if status != 405:
             break
         time.sleep(1)
@@ -69,7 +59,7 @@ def use(browser):
     api("users/ann/heatmap")
     for page in ("ann", "ann?tab=activity", "ann/shop", "ann/shop/issues?state=closed", "ann/shop/issues/1", "ann/shop/pulls/3",
                  "ann/shop/milestones", "ann/shop/activity", "explore/repos", "explore/users"):
-        print(page, browser.send("/" + page)[0])
+        print(page, api.browser.send("/" + page)[0])
     api(REPOSITORY[:-1], method="DELETE")
     api("repos/search", "full_name")
 
@@ -79,10 +69,8 @@ with tempfile.TemporaryDirectory() as directory:
     config.write_text(CONFIG.format(port=port, **os.environ))
     gitea = ["gitea", "--work-path", directory, "--config", config]
     for command in (["migrate"], ["admin", "user", "create", "--admin", "--username=ann", "--password=long secret", "--email=ann@example.com"]):
-        done = subprocess.run(gitea + command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        assert done.returncode == 0, done.stdout
-        print(*re.findall(r"\[[EW]\].*", done.stdout), sep="\n")
+        print(*re.findall(r"\[[EW]\].*", run(*gitea, *command)), sep="\n")
     # The server compares the schema with its models again, and logs every difference.
     with serve(gitea + ["web"], port, log):
-        use(Browser(port))
+        use(Api(port, "/api/v1/", "ann:long secret"))
     print(*sorted(set(re.findall(r"\[[EW]\].*(?:Table|Column|SQL|Error \d{4}).*", log.read_text()))), sep="\n")

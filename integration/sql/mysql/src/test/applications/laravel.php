@@ -1,9 +1,10 @@
 <?php
-// Runs Laravel's migrations twice, and prints the schema as Doctrine sees it, and some query results.
-foreach (['Illuminate/Database', 'Illuminate/Events', 'Illuminate/Filesystem', 'Doctrine/DBAL'] as $library) {
+// Runs Laravel's migrations twice concurrently and once more, and prints the schema as Doctrine sees it, and some query results.
+foreach (['Illuminate/Cache', 'Illuminate/Database', 'Illuminate/Events', 'Illuminate/Filesystem', 'Doctrine/DBAL'] as $library) {
     require "$library/autoload.php";
 }
 
+use Illuminate\Cache\DatabaseLock;
 use Illuminate\Database\Capsule\Manager as DB;
 use Illuminate\Database\Migrations\{DatabaseMigrationRepository, Migrator};
 
@@ -16,17 +17,33 @@ $capsule->addConnection([
 $capsule->setAsGlobal();
 
 $history = new DatabaseMigrationRepository($capsule->getDatabaseManager(), 'migrations');
-$history->createRepository();
 $migrator = new Migrator($history, $capsule->getDatabaseManager(), new Illuminate\Filesystem\Filesystem());
-foreach (['first', 'second'] as $run) {
-    echo "$run run: ", count($migrator->run([__DIR__ . '/laravel'])), "\n";
+if ($argc > 1) {
+    // Laravel 8's migrator takes no lock. Later versions take this one for `migrate --isolated`.
+    $lock = new DatabaseLock(DB::connection(), 'cache_locks', 'migrate', 3600);
+    echo $lock->block(300, fn () => count($migrator->run([__DIR__ . '/laravel'])));
+    exit;
 }
+$history->createRepository();
+DB::schema()->create('cache_locks', function ($table) {
+    $table->string('key')->primary();
+    $table->string('owner');
+    $table->integer('expiration');
+});
+$runs = collect([1, 2])->map(fn () => popen(escapeshellarg(PHP_BINARY) . ' ' . escapeshellarg(__FILE__) . ' migrate', 'r'));
+$applied = $runs->map(fn ($run) => stream_get_contents($run))->sort()->implode(' and ');
+echo "concurrent runs: $applied\n";
+if ($applied !== '0 and 1') {
+    exit(1);
+}
+echo 'later run: ', count($migrator->run([__DIR__ . '/laravel'])), "\n";
 
 $doctrine = DB::connection()->getDoctrineConnection();
 $platform = $doctrine->getDatabasePlatform();
 $platform->registerDoctrineTypeMapping('enum', 'string');
 $schemas = $doctrine->createSchemaManager();
-echo collect($schemas->introspectSchema()->toSql($platform))->sort()->implode("\n"), "\n";
+// The order of indexes varies between runs, also on MySQL.
+echo collect($schemas->introspectSchema()->toSql($platform))->flatMap(fn ($sql) => explode(', ', $sql))->sort()->implode("\n"), "\n";
 
 $wanted = $schemas->introspectSchema();
 $table = $wanted->createTable('events');

@@ -4,11 +4,10 @@ import html
 import json
 import os
 import re
-import subprocess
 import urllib.parse
-import urllib.request
 
 import pytest
+import web
 
 DATABASE = os.environ["MYSQL_DATABASE"]
 
@@ -28,16 +27,15 @@ $cfg['Servers'][1] = [
 
 
 class Browser:
-    def __init__(self, url):
-        self.url = url
-        self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+    def __init__(self, port):
+        self.http = web.Browser(port)
         self.home = self.get("/")
         self.token = re.search(r'name="token" value="(\w+)"', self.home)[1]
 
     def request(self, route, query, form):
-        url = f"{self.url}/index.php?{urllib.parse.urlencode({'route': route, **query})}"
-        with self.opener.open(url, form, timeout=300) as response:
-            return response.read().decode()
+        status, text, _ = self.http.send("/index.php?" + urllib.parse.urlencode({"route": route, **query}), form)
+        assert status == 200, text
+        return text
 
     def get(self, route, **query):
         page = html.unescape(self.request(route, query, None))
@@ -45,7 +43,7 @@ class Browser:
         return page
 
     def submit(self, route, form):
-        return self.request(route, {}, urllib.parse.urlencode({"db": DATABASE, "token": self.token, **form}).encode())
+        return self.request(route, {}, urllib.parse.urlencode({"db": DATABASE, "token": self.token, **form}))
 
     def post(self, route, form):
         response = self.submit(route, {"ajax_request": "true", **form})
@@ -68,19 +66,16 @@ def browser(tmp_path_factory):
     # The first definition of a constant wins, so this replaces the configuration in /etc.
     (directory / "prepend.php").write_text("<?php define('CONFIG_FILE', __DIR__ . '/config.php');")
     options = [f"-dauto_prepend_file={directory}/prepend.php", f"-dsession.save_path={directory}", "-dlog_errors=0"]
-    command = ["php", "-q", *options, "-S", "127.0.0.1:0", "-t", "/usr/share/phpmyadmin"]
-    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as server:
-        try:
-            browser = Browser(re.search(r"http://[\d.:]+", server.stderr.readline())[0])
-            browser.sql(
-                """CREATE TABLE author (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(20) NOT NULL, born DATE);
-                CREATE TABLE book (id INT PRIMARY KEY, author INT, FOREIGN KEY (author) REFERENCES author (id));
-                INSERT INTO author (name) VALUES ('Austen'), ('Brontë');
-                INSERT INTO book VALUES (1, 1)"""
-            )
-            yield browser
-        finally:
-            server.kill()
+    port = web.free_port()
+    with web.serve(["php", "-q", *options, "-S", f"127.0.0.1:{port}", "-t", "/usr/share/phpmyadmin"], port, directory / "log"):
+        browser = Browser(port)
+        browser.sql(
+            """CREATE TABLE author (id INT AUTO_INCREMENT PRIMARY KEY, name VARCHAR(20) NOT NULL, born DATE);
+            CREATE TABLE book (id INT PRIMARY KEY, author INT, FOREIGN KEY (author) REFERENCES author (id));
+            INSERT INTO author (name) VALUES ('Austen'), ('Brontë');
+            INSERT INTO book VALUES (1, 1)"""
+        )
+        yield browser
 
 
 def test_shows_the_server_and_the_database(browser):

@@ -52,9 +52,26 @@ class RealApplicationsIT {
   private final String database = SqlFixture.newNamespace();
 
   @ParameterizedTest
-  @CsvSource({"python3, wordpress.py", "python3, gitea.py", "ruby, rails.rb", "php, laravel.php"})
+  @CsvSource({
+    "python3, wordpress.py",
+    "python3, gitea.py",
+    "python3, redmine.py",
+    "python3, ghost.py",
+    "ruby, rails.rb",
+    "php, laravel.php"
+  })
   void applicationBehavesAsOnMysql(String interpreter, String script) throws Exception {
-    ExternalProgram program = new ExternalProgram(interpreter);
+    assertSameOutput(new ExternalProgram(interpreter), script);
+  }
+
+  @Test
+  void airflowBehavesAsOnMysql() throws Exception {
+    Path requirements = SOURCES.resolve("applications/airflow-requirements.txt");
+    assertSameOutput(ExternalProgram.python("airflow", requirements), "apache_airflow.py");
+  }
+
+  private void assertSameOutput(ExternalProgram program, String script) throws Exception {
+
     String expected = run(program, script, mysqlPort());
     assertThat(run(program, script, ours.port())).isEqualTo(expected);
   }
