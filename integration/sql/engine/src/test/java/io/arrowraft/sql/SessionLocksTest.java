@@ -140,6 +140,7 @@ class SessionLocksTest {
         "UPDATE t SET v = @v + 2");
     remote.run("UPDATE t SET v = v + 100");
     first.fails(SqlError.CHANGED_SINCE_READ, "UPDATE t SET v = @v + 3");
+    first.run("UNLOCK TABLES");
     assertThat(first.rows("SELECT v FROM t")).containsExactly("112");
   }
 
@@ -149,7 +150,7 @@ class SessionLocksTest {
         "LOCK TABLES t WRITE",
         "UPDATE t SET v = 11",
         "UPDATE t SET v = 12",
-        "SELECT v FROM t",
+        "SELECT v INTO @v FROM t",
         "ALTER TABLE t MODIFY v VARCHAR(9)");
     assertThat(first.rows("SELECT v FROM t")).containsExactly("12");
     first.run("LOCK TABLES t WRITE", "INSERT INTO t VALUES (2, 20)");
