@@ -72,11 +72,15 @@ final class Block {
   /** The columns in the arguments of {@code ANY_VALUE}, which need not be grouped. */
   final Set<ExprId> anyValues = new HashSet<>();
 
+  /** The columns that cannot be NULL in their own table, although an outer join may add NULL. */
+  final Set<ExprId> notNull = new HashSet<>();
+
   FromColumns columns = FromColumns.NONE;
   Map<String, Expr.Window> namedWindows = Map.of();
   Clause clause = Clause.VALUES;
   boolean inAggregate;
   boolean hasGroupBy;
+  boolean readsUnion;
 
   /** The row that {@code VALUES(column)} reads; null outside {@code ON DUPLICATE KEY UPDATE}. */
   FromColumns proposed;
@@ -111,7 +115,7 @@ final class Block {
     }
     FromColumns.Entry column = columns.find(name, clause.label);
     if (column != null) {
-      return column.value();
+      return column.read();
     }
     boolean seesAliases =
         clause == Clause.SELECT ? fromSubquery : clause.compareTo(Clause.GROUP) >= 0;
@@ -124,7 +128,7 @@ final class Block {
 
   /** {@code HAVING} sees the grouping columns, then aliases, and then the selected columns. */
   private Expression findInHaving(List<String> name, boolean fromSubquery) {
-    Attribute grouped = among(groups, name);
+    Expression grouped = among(groups, name);
     if (grouped != null) {
       return grouped;
     }
@@ -132,17 +136,17 @@ final class Block {
     if (item != null) {
       return use(item);
     }
-    Attribute selected = among(items.stream().map(each -> each.value).toList(), name);
+    Expression selected = among(items.stream().map(each -> each.value).toList(), name);
     FromColumns.Entry any =
         selected == null && fromSubquery ? columns.find(name, clause.label) : null;
-    return any == null ? selected : any.value();
+    return any == null ? selected : any.read();
   }
 
-  private Attribute among(List<Expression> values, List<String> name) {
-    List<Attribute> found =
+  private Expression among(List<Expression> values, List<String> name) {
+    List<Expression> found =
         columns.all().stream()
-            .filter(column -> column.isNamed(name) && values.contains(column.value()))
-            .map(FromColumns.Entry::value)
+            .filter(column -> column.isNamed(name) && values.contains(column.read()))
+            .map(FromColumns.Entry::read)
             .toList();
     if (found.size() > 1) {
       throw FromColumns.ambiguous(String.join(".", name), clause.label);

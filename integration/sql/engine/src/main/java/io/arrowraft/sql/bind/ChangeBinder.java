@@ -158,7 +158,12 @@ final class ChangeBinder {
         .filter(
             table ->
                 new FromColumns.Entry(
-                        planning.qualify(table.name()).namespace(), table.alias(), "", null, false)
+                        planning.qualify(table.name()).namespace(),
+                        table.alias(),
+                        "",
+                        null,
+                        false,
+                        null)
                     .belongsTo(name))
         .filter(table -> isKnownAs(table, name))
         .findFirst()

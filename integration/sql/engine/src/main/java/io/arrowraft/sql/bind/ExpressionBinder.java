@@ -107,11 +107,12 @@ final class ExpressionBinder {
         && block.clause == Block.Clause.WHERE
         && truth instanceof IsNull test
         && test.child() instanceof Attribute column
-        && !column.nullable()
+        && block.notNull.contains(column.exprId())
         && (column.dataType() instanceof DateType
             || column.dataType() instanceof TimestampNTZType)) {
       // MySQL finds the zero dates of a NOT NULL column in this way.
-      return MysqlFunctions.operator("=", column, PlanTrees.literal(ZeroDates.TEXT));
+      Expression zero = MysqlFunctions.operator("=", column, PlanTrees.literal(ZeroDates.TEXT));
+      return column.nullable() ? new Or(test, zero) : zero;
     }
     return wanted ? truth : new Not(truth);
   }

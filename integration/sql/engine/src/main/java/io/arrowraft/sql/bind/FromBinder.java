@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.LateralSubquery;
 import org.apache.spark.sql.catalyst.plans.Inner$;
@@ -152,14 +153,19 @@ final class FromBinder {
     }
     aliases.add(alias);
     queries.defaults().add(rows);
-    LogicalPlan locked = rows;
+    block.readsUnion |= Subqueries.exposesUnion(rows);
+    LogicalPlan locked = Projection.isMerged(rows) ? Projection.unrounded(rows) : rows;
     for (Query.Lock lock : locks) {
       if (lock.tables().isEmpty() || lock.tables().stream().anyMatch(alias::equalsIgnoreCase)) {
         locked = Planning.lock(locked, lock.policy());
       }
     }
     LogicalPlan table = SubqueryAlias$.MODULE$.apply(alias, locked);
-    return new Relation(table, FromColumns.of(database, alias, list(table.output())));
+    List<Attribute> output = list(table.output());
+    output.stream()
+        .filter(column -> !column.nullable())
+        .forEach(column -> block.notNull.add(column.exprId()));
+    return new Relation(table, FromColumns.of(database, alias, output, list(rows.output())));
   }
 
   private Relation join(From.Join join) {

@@ -1,12 +1,15 @@
 package io.arrowraft.sql.bind;
 
+import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.MetadataAttribute$;
+import org.apache.spark.sql.types.DataType;
 
 /**
  * The columns of a {@code FROM} clause, or of a part of it. Immutable.
@@ -22,8 +25,15 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
    *
    * @param database null unless the table is stored
    * @param hidden whether {@code *} omits it
+   * @param type of the column. A quotient's value has more digits
    */
-  record Entry(String database, String table, String name, Attribute value, boolean hidden) {
+  record Entry(
+      String database, String table, String name, Attribute value, boolean hidden, DataType type) {
+    /** Returns the expression that a reference to the column stands for. */
+    Expression read() {
+      return MysqlFunctions.shown(value, type);
+    }
+
     /** Returns whether a possibly empty qualifier refers to this column's table. */
     boolean belongsTo(List<String> qualifier) {
       int size = qualifier.size();
@@ -39,17 +49,23 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
 
   /** Returns the output of a plan as the columns of one table. */
   static FromColumns of(String database, String table, List<Attribute> output) {
-    List<Entry> columns =
-        output.stream()
-            .map(
-                column ->
-                    new Entry(
-                        database,
-                        table,
-                        column.name(),
-                        column,
-                        MetadataAttribute$.MODULE$.isValid(column.metadata())))
-            .toList();
+    return of(database, table, output, output);
+  }
+
+  /** Returns columns whose values may have more digits than the {@code declared} ones. */
+  static FromColumns of(
+      String database, String table, List<Attribute> output, List<Attribute> declared) {
+    List<Entry> columns = new ArrayList<>();
+    for (Attribute column : output) {
+      columns.add(
+          new Entry(
+              database,
+              table,
+              column.name(),
+              column,
+              MetadataAttribute$.MODULE$.isValid(column.metadata()),
+              declared.get(columns.size()).dataType()));
+    }
     return new FromColumns(columns, columns);
   }
 
@@ -66,7 +82,9 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
   /** Returns the same names for other attributes. */
   FromColumns map(UnaryOperator<Attribute> change) {
     UnaryOperator<Entry> changed =
-        old -> new Entry(old.database, old.table, old.name, change.apply(old.value), old.hidden);
+        old ->
+            new Entry(
+                old.database, old.table, old.name, change.apply(old.value), old.hidden, old.type);
     return new FromColumns(
         all.stream().map(changed).toList(), visible.stream().map(changed).toList());
   }

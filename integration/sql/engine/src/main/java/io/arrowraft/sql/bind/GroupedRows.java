@@ -156,7 +156,7 @@ final class GroupedRows {
     int key = value.foldable() ? -1 : indexOf(value, keys);
     int rounded =
         key < 0
-                && !(value instanceof Unevaluable)
+                && (value instanceof Attribute || !(value instanceof Unevaluable))
                 && value.dataType() instanceof DecimalType
                 && !value.foldable()
             ? indexOf(value, keys.stream().map(MysqlFunctions::precise).toList())

@@ -3,6 +3,7 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
+import io.arrowraft.sql.dialect.MysqlFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,8 +19,12 @@ import org.apache.spark.sql.catalyst.expressions.WindowFunction;
 import org.apache.spark.sql.catalyst.expressions.WindowSpecDefinition;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateFunction;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.plans.logical.Window;
 import scala.Option;
 
 /** Adds computed columns to the rows of a plan, for an operator that needs them as attributes. */
@@ -77,6 +82,26 @@ final class Projection {
         ? input
         : new Project(
             seq(FromColumns.<NamedExpression>concat(list(input.output()), columns)), input);
+  }
+
+  /** Returns whether MySQL merges a derived table into its query, instead of storing its rows. */
+  static boolean isMerged(LogicalPlan rows) {
+    LogicalPlan node = rows instanceof SubqueryAlias view ? view.child() : rows;
+    while (node instanceof Project || node instanceof Filter) {
+      node = node.children().head();
+    }
+    return !(node instanceof Aggregate || node instanceof Window);
+  }
+
+  /** Makes the select list of a query return its quotients with their hidden digits. */
+  static LogicalPlan unrounded(LogicalPlan rows) {
+    if (rows instanceof SubqueryAlias) {
+      return rows.mapChildren(Projection::unrounded);
+    }
+    return rows instanceof Project
+        ? rows.mapExpressions(
+            item -> item instanceof Alias ? item.mapChildren(MysqlFunctions::precise) : item)
+        : rows;
   }
 
   /** Gives a value the id of an attribute that already stands for it. */

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.analysis.DeduplicateRelations;
+import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -272,7 +273,7 @@ final class QueryBinder {
           "The column list has %d names, but its query returns %d columns.",
           names.size(), output.size());
     }
-    LogicalPlan table = names.isEmpty() ? rows : named(rows, output, names);
+    LogicalPlan table = names.isEmpty() ? rows : renamed(rows, names);
     Set<String> seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     for (Attribute column : list(table.output())) {
       if (!seen.add(column.name())) {
@@ -280,6 +281,17 @@ final class QueryBinder {
       }
     }
     return table;
+  }
+
+  private static LogicalPlan renamed(LogicalPlan rows, List<String> names) {
+    return rows instanceof Project select
+        ? named(
+            select.child(),
+            list(select.projectList()).stream()
+                .map(item -> item instanceof Alias alias ? alias.child() : (Expression) item)
+                .toList(),
+            names)
+        : named(rows, list(rows.output()), names);
   }
 
   static LogicalPlan limit(LogicalPlan rows, int offset, int limit) {

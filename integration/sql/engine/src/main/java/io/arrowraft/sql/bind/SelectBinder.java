@@ -148,7 +148,7 @@ final class SelectBinder {
         }
         for (FromColumns.Entry column : columns) {
           block.items.add(
-              new Block.Item(new Expr.Name(List.of(column.name())), column.name(), column.value()));
+              new Block.Item(new Expr.Name(List.of(column.name())), column.name(), column.read()));
         }
       }
     }

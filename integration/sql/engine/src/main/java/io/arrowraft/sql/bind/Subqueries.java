@@ -49,6 +49,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.types.DataTypes;
 import scala.Option;
 import scala.collection.immutable.Seq;
@@ -85,7 +86,8 @@ final class Subqueries {
     LogicalPlan plan = bind(query);
     List<Expression> columns = new ArrayList<>(list(plan.output()));
     if (columns.size() == 1) {
-      return List.of(scalar(plan));
+      return List.of(
+          MysqlFunctions.shown(scalar(Projection.unrounded(plan)), columns.get(0).dataType()));
     }
     Expression struct = scalar(select(ExpressionBinder.asOperand(columns), plan));
     return IntStream.range(0, columns.size())
@@ -232,11 +234,18 @@ final class Subqueries {
     List<OuterReference> references = references(plan);
     return references.isEmpty()
         || (block.clause != Block.Clause.OUTER_ON
+            && (!block.readsUnion || block.clause == Block.Clause.WHERE)
             && references.stream()
                 .map(each -> block.exported.get(each.exprId()))
                 .allMatch(this::canMoveIntoSubquery)
             && plan.subqueriesAll().forall(inner -> references(inner).isEmpty())
             && isCorrelatedInFilters(plan, scalar));
+  }
+
+  /** Catalyst fails when it pushes a correlated subquery into a union (SPARK-59042). */
+  static boolean exposesUnion(LogicalPlan rows) {
+    return rows instanceof Union
+        || (!(rows instanceof Aggregate) && rows.children().exists(Subqueries::exposesUnion));
   }
 
   /** An expression that the block groups by must stay outside, to be recognized as a key. */

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.dialect;
 
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.sql.dialect.Terms.BIGINT;
 import static io.arrowraft.sql.dialect.Terms.STRING;
 import static io.arrowraft.sql.dialect.Terms.cast;
@@ -23,6 +24,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Abs;
 import org.apache.spark.sql.catalyst.expressions.ArrayPosition;
 import org.apache.spark.sql.catalyst.expressions.BitwiseAnd;
@@ -34,22 +36,31 @@ import org.apache.spark.sql.catalyst.expressions.CurrentTimestampLike;
 import org.apache.spark.sql.catalyst.expressions.DateAdd;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.FrameLessOffsetWindowFunction;
+import org.apache.spark.sql.catalyst.expressions.Greatest;
 import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.Least;
 import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.NthValue;
+import org.apache.spark.sql.catalyst.expressions.RankLike;
 import org.apache.spark.sql.catalyst.expressions.Remainder;
 import org.apache.spark.sql.catalyst.expressions.Round;
+import org.apache.spark.sql.catalyst.expressions.RowNumberLike;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.TruncTimestamp;
 import org.apache.spark.sql.catalyst.expressions.WindowExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.First;
+import org.apache.spark.sql.catalyst.expressions.aggregate.Last;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
 import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DateType;
 import org.apache.spark.sql.types.TimestampType;
+import scala.Tuple2;
 
 /**
  * The expressions for values that mean more than their Spark type says: the members of an ENUM or a
@@ -58,6 +69,9 @@ import org.apache.spark.sql.types.TimestampType;
 final class DeclaredColumns {
   static final String NON_NEGATIVE = "nonNegative";
   private static final DeclaredType UNSIGNED = new DeclaredType("bigint", List.of(), true, false);
+
+  private static final TreeNodeTag<Boolean> STAYS_UNSIGNED =
+      new TreeNodeTag<>("arrowraft.unsigned");
 
   private DeclaredColumns() {}
 
@@ -142,7 +156,9 @@ final class DeclaredColumns {
         || value instanceof WindowExpression
         || value instanceof Max
         || value instanceof Min
-        || value instanceof First) {
+        || value instanceof First
+        || value instanceof Last
+        || value instanceof NthValue) {
       return origin(value.children().head());
     }
     return value instanceof ScalarSubquery query
@@ -160,18 +176,49 @@ final class DeclaredColumns {
     }
     Expression value = origin(given);
     if (value instanceof Cast cast) {
-      // A cast to the same type comes from plain().
-      return !cast.child().dataType().equals(cast.dataType()) && isUnsignedInteger(cast.child());
+      // A cast to the same type comes from plain() or plainUnsigned().
+      return cast.child().dataType().equals(cast.dataType())
+          ? cast.containsTag(STAYS_UNSIGNED)
+          : isUnsignedInteger(cast.child());
     } else if (value instanceof Remainder || value instanceof Abs || value instanceof Round) {
       return isUnsignedInteger(value.children().head());
     } else if (value instanceof If choice) {
-      return isUnsignedInteger(choice.trueValue()) && isUnsignedInteger(choice.falseValue());
-    } else if (value instanceof Coalesce) {
-      return value.children().forall(DeclaredColumns::isUnsignedInteger);
+      return areUnsigned(List.of(choice.trueValue(), choice.falseValue()));
+    } else if (value instanceof CaseWhen choice) {
+      return areUnsigned(
+          Stream.concat(
+                  list(choice.branches()).stream().map(Tuple2::_2),
+                  list(choice.elseValue().toList()).stream())
+              .toList());
+    } else if (value instanceof FrameLessOffsetWindowFunction) {
+      return areUnsigned(List.of(value.children().head(), value.children().last()));
+    } else if (value instanceof Coalesce || value instanceof Greatest || value instanceof Least) {
+      return areUnsigned(list(value.children()));
     }
     return value instanceof BitwiseAnd
+        || value instanceof RowNumberLike
+        || value instanceof RankLike
         || (value instanceof StaticInvoke call && call.functionName().equals(NON_NEGATIVE))
         || DeclaredType.of(value).filter(DeclaredType::isUnsignedInteger).isPresent();
+  }
+
+  /** Returns whether a choice among values is unsigned. The constant NULL does not count. */
+  static boolean areUnsigned(List<Expression> values) {
+    List<Expression> typed = values.stream().filter(value -> !isNull(value)).toList();
+    return !typed.isEmpty() && typed.stream().allMatch(DeclaredColumns::isUnsignedInteger);
+  }
+
+  private static boolean isNull(Expression value) {
+    return value instanceof Cast cast
+        ? isNull(cast.child())
+        : Terms.isUntyped(value) || (value instanceof Literal constant && constant.value() == null);
+  }
+
+  /** Like {@link #plain}, but the result is an unsigned integer. */
+  static Expression plainUnsigned(Expression value) {
+    Expression plain = Terms.copy(value);
+    plain.setTagValue(STAYS_UNSIGNED, true);
+    return plain;
   }
 
   /** Makes a BIGINT unsigned. It fails if it is negative. */

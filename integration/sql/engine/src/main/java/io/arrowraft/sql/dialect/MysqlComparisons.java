@@ -24,6 +24,7 @@ import static io.arrowraft.sql.dialect.Terms.isBoolean;
 import static io.arrowraft.sql.dialect.Terms.isConstant;
 import static io.arrowraft.sql.dialect.Terms.isDate;
 import static io.arrowraft.sql.dialect.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.dialect.Terms.isDecimal;
 import static io.arrowraft.sql.dialect.Terms.isInteger;
 import static io.arrowraft.sql.dialect.Terms.isInterval;
 import static io.arrowraft.sql.dialect.Terms.isJson;
@@ -61,6 +62,7 @@ import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.IsNull;
 import org.apache.spark.sql.catalyst.expressions.LessThan;
 import org.apache.spark.sql.catalyst.expressions.LessThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.types.DataType;
@@ -90,7 +92,18 @@ final class MysqlComparisons {
     }
 
     Expression of(Expression left, Expression right) {
-      return CharComparisons.pad(coerced(constructor.apply(left, right)));
+      return CharComparisons.pad(
+          coerced(constructor.apply(widened(left, right), widened(right, left))));
+    }
+
+    /** Spark reduces a comparison with a constant beyond BIGINT to true or false, even for NULL. */
+    private static Expression widened(Expression value, Expression other) {
+      return isInteger(value)
+              && other instanceof Literal
+              && isDecimal(other)
+              && Decimals.integerDigits(other) > Conversions.BIGINT_DIGITS
+          ? Decimals.decimal(value)
+          : value;
     }
 
     /** Returns the direction in which the right operand may be rounded to the left one's type. */
@@ -143,6 +156,7 @@ final class MysqlComparisons {
         2,
         2,
         a -> ifElse(equal(a.get(0), a.get(1)), List.of(nullOf(a.get(0).dataType()), a.get(0))));
+    table.define("lag lead", 1, 3, MysqlComparisons::shifted);
     table.define("greatest least", 2, ANY, MysqlComparisons::extreme);
     table.define("interval", 2, ANY, a -> interval(a.get(0), a.from(1, value -> value)));
     table.define("field", 2, ANY, a -> field(a.get(0), a.from(1, value -> value)));
@@ -424,6 +438,15 @@ final class MysqlComparisons {
     }
     return Decimals.shown(
         coerced(new CaseWhen(seq(branches), Option.apply(unified.get(values.size() - 1)))), values);
+  }
+
+  /** Spark would convert the default value to the type of the first argument. */
+  private static Expression shifted(CallArguments call) {
+    if (call.size() < 3) {
+      return spark(call.function(), call.all());
+    }
+    List<Expression> values = MysqlFunctions.unify(List.of(call.get(0), call.get(2)));
+    return spark(call.function(), values.get(0), call.get(1), values.get(1));
   }
 
   /** Spark's {@code greatest} and {@code least} skip NULL; MySQL's return it. */

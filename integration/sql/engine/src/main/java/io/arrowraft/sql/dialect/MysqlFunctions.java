@@ -43,6 +43,7 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateFunction;
 import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.Metadata;
 import scala.Option;
 
@@ -186,6 +187,11 @@ public final class MysqlFunctions {
     return Decimals.precise(value);
   }
 
+  /** Reverses {@link #precise}, given the type of its argument. */
+  public static Expression shown(Expression precise, DataType type) {
+    return type instanceof DecimalType decimal ? Decimals.shown(precise, decimal.scale()) : precise;
+  }
+
   /** Returns a quotient with all its digits, and makes arithmetic on doubles fail on overflow. */
   public static Expression forStorage(Expression value) {
     return value instanceof BinaryArithmetic && Terms.isFloating(value)
@@ -235,7 +241,11 @@ public final class MysqlFunctions {
             ? values
             : list(resolve("UNION", new Coalesce(seq(Conversions.unify(values)))).children());
     return converted.stream()
-        .map(value -> FractionDigits.shared(DeclaredColumns.plain(value), values))
+        .map(
+            DeclaredColumns.areUnsigned(converted)
+                ? DeclaredColumns::plainUnsigned
+                : DeclaredColumns::plain)
+        .map(value -> FractionDigits.shared(value, values))
         .toList();
   }
 

@@ -10,13 +10,16 @@ import io.arrowraft.sql.text.TokenCursor;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Checks that statements return the same rows and error numbers as in MySQL 8.4. */
 @Tag("nightly")
@@ -63,12 +66,26 @@ class MysqlQueriesIT {
     MysqlExpressionsIT.lines("alterations.txt").forEach(this::compare);
   }
 
+  /**
+   * Runs {@code queries.rounds} workloads from {@code queries.seed}, or {@code queries.minutes}.
+   */
   @Test
-  void generatedQueriesReturnTheSameRows() {
-    GeneratedMysqlQueries queries = new GeneratedMysqlQueries(Long.getLong("queries.seed", 1));
-    Stream.generate(queries::next)
-        .limit(Integer.getInteger("queries.count", 1_000))
-        .forEach(this::compare);
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void generatedQueriesReturnTheSameRows() throws IOException, SQLException {
+    long first = Long.getLong("queries.seed", 1);
+    long minutes = Long.getLong("queries.minutes", 0);
+    long rounds = Long.getLong("queries.rounds", minutes > 0 ? 0 : 30);
+    Instant deadline = Instant.now().plus(Duration.ofMinutes(minutes));
+    WorkloadComparison comparison =
+        new WorkloadComparison(
+            sql -> ComparedOutcome.of(ours.session(), sql), mysql, System.out::println);
+    for (long seed = first; seed < first + rounds || Instant.now().isBefore(deadline); seed++) {
+      comparison.run(seed);
+      System.out.printf("-- Seeds %d to %d: %s%n", first, seed, comparison.counts());
+    }
+    assertThat(comparison.counts())
+        .as("The output has a script for each difference")
+        .doesNotContainKey(WorkloadComparison.Verdict.DIFFERENT);
   }
 
   private void compare(String sql) {

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.dialect.runtime;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.type.ZeroDates;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
@@ -62,13 +63,11 @@ public final class MysqlDates {
     return (int) -Math.floorDiv(-datetime, DAY);
   }
 
+  /**
+   * Returns the date that equals a DATETIME. If it has a time, returns one that no column holds.
+   */
   public static int exactDate(long datetime) {
-    if (timeOfDay(datetime) != 0) {
-      throw SqlError.INVALID_DATETIME.exception(
-          "The value '%s' in a list of dates has a time. Remove it from the list.",
-          MysqlDateText.datetimeText(datetime, 0));
-    }
-    return ceilingDate(datetime);
+    return timeOfDay(datetime) == 0 ? ceilingDate(datetime) : ZeroDates.DAYS - 1;
   }
 
   public static long checkTime(long time) {
