@@ -179,7 +179,7 @@ final class GeneratedMysqlQueries {
     }
 
     String sql(String kinds, boolean isResult) {
-      StringJoiner items = new StringJoiner(", ", oneIn(8) ? "SELECT DISTINCT " : "SELECT ", rows);
+      StringJoiner items = new StringJoiner(", ", "", rows);
       for (int i = 0; i < kinds.length(); i++) {
         String kind = kinds.substring(i, i + 1);
         boolean isKey = !keys.isEmpty() && !hasWindow && oneIn(5);
@@ -197,7 +197,12 @@ final class GeneratedMysqlQueries {
         items.add(
             (isResult && kind.equals("S") ? "lower(" + item + ")" : item) + " AS " + alias.sql());
       }
-      return items + (groups.isEmpty() ? "" : " GROUP BY " + String.join(", ", groups)) + having();
+      // MySQL 8.4 loses rows if DISTINCT follows both groups and a window.
+      boolean distinct = oneIn(8) && !(grouped && hasWindow);
+      return (distinct ? "SELECT DISTINCT " : "SELECT ")
+          + items
+          + (groups.isEmpty() ? "" : " GROUP BY " + String.join(", ", groups))
+          + having();
     }
 
     private String item(String kind, boolean isFirst) {
@@ -240,8 +245,8 @@ final class GeneratedMysqlQueries {
   private Value aggregate(String kind, List<Value> own) {
     String operand = expressions.expand("{." + kind + "}", new Scope(own, null), 0);
     if (kind.equals("E")) {
-      // In MySQL, the result of MIN is an ENUM only if it has passed through a temporary table.
-      return new Value("concat(min(" + operand + "))", kind);
+      // In MySQL, the plan determines whether MIN compares the numbers or the strings of an ENUM.
+      return new Value("min(concat(" + operand + "))", kind);
     }
     return new Value(
         kind.equals("S") && oneIn(3)

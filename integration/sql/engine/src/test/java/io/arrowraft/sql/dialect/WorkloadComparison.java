@@ -18,8 +18,12 @@ import java.util.stream.Stream;
 final class WorkloadComparison {
   private static final int UNSUPPORTED = 1235;
 
-  /** MySQL can lose a column while it transforms a subquery, or fail in its own temporary table. */
-  private static final Set<Integer> MYSQL_FAILURES = Set.of(UNSUPPORTED, 1054, 1055, 1022);
+  /**
+   * MySQL can lose a column while it transforms a subquery, or fail in its own temporary table. In
+   * a recursive query, it applies the strict mode of writes.
+   */
+  private static final Set<Integer> MYSQL_FAILURES =
+      Set.of(UNSUPPORTED, 1054, 1055, 1022, 1292, 1365);
 
   private static final Set<Integer> OVERFLOW = Set.of(1690);
 
@@ -111,7 +115,9 @@ final class WorkloadComparison {
           : our.rows().isEmpty() ? Verdict.BOTH_EMPTY : Verdict.SAME_ROWS;
     } else if (our.error() == UNSUPPORTED) {
       return Verdict.UNSUPPORTED;
-    } else if (!our.failed() && MYSQL_FAILURES.contains(their.error())) {
+    } else if (!our.failed()
+        && MYSQL_FAILURES.contains(their.error())
+        && (step.isQuery() || !INVALID_OPERAND.contains(their.error()))) {
       return Verdict.MYSQL_FAILED;
     } else if (our.error() != their.error()
         && Stream.of(our.error(), their.error())
