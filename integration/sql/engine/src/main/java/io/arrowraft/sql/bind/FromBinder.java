@@ -208,7 +208,7 @@ final class FromBinder {
     LogicalPlan joined =
         lateral == null
             ? new Join(left.plan(), right.plan(), type, on, JoinHint.NONE())
-            : queries.planning().checked(new LateralJoin(left.plan(), lateral, type, on));
+            : queries.checked(new LateralJoin(left.plan(), lateral, type, on));
     return new Relation(
         filter.isPresent() ? new Filter(filter.get(), joined) : joined,
         columnsOf(join.kind(), left.columns(), right.columns(), common));

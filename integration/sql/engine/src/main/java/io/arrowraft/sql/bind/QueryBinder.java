@@ -127,9 +127,19 @@ final class QueryBinder {
     shared.add(definition);
   }
 
+  private LogicalPlan withShared(LogicalPlan plan) {
+    return shared.isEmpty() ? plan : new WithCTE(plan, seq(List.copyOf(shared)));
+  }
+
+  /** Returns a part of the plan, after checking that Catalyst can decorrelate it. */
+  LogicalPlan checked(LogicalPlan part) {
+    planning.checked(withShared(part));
+    return part;
+  }
+
   /** Optimizes a complete plan. */
   QueryPlan optimize(LogicalPlan plan) {
-    LogicalPlan whole = shared.isEmpty() ? plan : new WithCTE(plan, seq(List.copyOf(shared)));
+    LogicalPlan whole = withShared(plan);
     planning.checkSize(whole);
     // An operator such as BETWEEN repeats its operand, and with it the tables of a subquery.
     return planning.optimize(
