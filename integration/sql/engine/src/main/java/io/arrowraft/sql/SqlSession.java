@@ -172,7 +172,7 @@ public final class SqlSession implements AutoCloseable {
               requireWritable();
               state.transaction().commit();
               state.running().makeStandalone();
-              return command.execute(context);
+              return state.tableLocks().changeSchema(() -> command.execute(context));
             },
             Long.MAX_VALUE);
   }

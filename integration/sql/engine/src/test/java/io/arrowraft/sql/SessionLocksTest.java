@@ -156,6 +156,9 @@ class SessionLocksTest {
     first.run("LOCK TABLES t WRITE", "INSERT INTO t VALUES (2, 20)");
     remote.run("INSERT INTO t VALUES (3, 30)");
     first.fails(SqlError.CHANGED_SINCE_READ, "SELECT max(id) FROM t");
+    first.run("LOCK TABLES t WRITE", "SELECT max(id) INTO @id FROM t");
+    remote.run("TRUNCATE t");
+    first.fails(SqlError.CHANGED_SINCE_READ, "INSERT INTO t VALUES (@id + 1, 40)");
   }
 
   @Test

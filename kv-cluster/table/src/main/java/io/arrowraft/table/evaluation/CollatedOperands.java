@@ -33,11 +33,19 @@ record CollatedOperands(ExpressionBinder columns) {
       return Optional.empty();
     } else if (found.contains(Optional.of(Collation.UTF8MB4_BIN))) {
       return Optional.of(Collation.UTF8MB4_BIN);
-    } else if (found.stream().distinct().count() > 1) {
+    }
+    // Unicode takes precedence over latin1.
+    List<Collation> unicode =
+        found.stream()
+            .map(Optional::get)
+            .filter(each -> each != Collation.LATIN1_SWEDISH_CI)
+            .distinct()
+            .toList();
+    if (unicode.size() > 1) {
       throw new SchemaException(
           "A stored expression compares columns with different collations. Give them the same one, or use CAST(... AS STRING) to compare bytes.");
     }
-    return found.get(0);
+    return unicode.isEmpty() ? found.get(0) : Optional.of(unicode.get(0));
   }
 
   private Stream<Optional<Collation>> collations(RowExpression value) {

@@ -40,17 +40,20 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GetStructField;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.Lower;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.SemiStructuredExtract;
 import org.apache.spark.sql.catalyst.expressions.StringLocate;
 import org.apache.spark.sql.catalyst.expressions.UnaryPositive;
+import org.apache.spark.sql.catalyst.expressions.Upper;
 import org.apache.spark.sql.catalyst.expressions.With;
 import org.apache.spark.sql.catalyst.expressions.variant.VariantGet;
 import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation$;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
@@ -77,6 +80,10 @@ final class ExpressionTranslator {
   private static final Pattern CAST_FUNCTION =
       Pattern.compile(
           "(?i)boolean|(tiny|small|big)?int|float|double|decimal|date|timestamp|string");
+
+  /** Marks a function of Spark that stands in for one of MySQL during the analysis. */
+  private static final TreeNodeTag<RowOperator> STANDS_FOR =
+      new TreeNodeTag<>("arrowraft.standsFor");
 
   /** Operators by the name of Spark's class. Some classes exist only in some Spark versions. */
   private static final Map<String, RowOperator> OPERATORS = operators();
@@ -193,8 +200,8 @@ final class ExpressionTranslator {
   }
 
   /**
-   * Rewrites {@code v:path}, which only a session's analyzer resolves, and calls such as {@code
-   * int(x)}, whose cast would look as if Spark had added it.
+   * Rewrites {@code v:path}, which only a session's analyzer resolves, calls such as {@code
+   * int(x)}, whose cast would look as if Spark had added it, and MySQL's case mappings.
    */
   private static Expression spelledOut(Expression node) {
     if (node instanceof SemiStructuredExtract extract) {
@@ -212,6 +219,15 @@ final class ExpressionTranslator {
               Option.empty());
       cast.setTagValue(Cast.USER_SPECIFIED_CAST(), BoxedUnit.UNIT);
       return cast;
+    }
+    if (node instanceof UnresolvedFunction call
+        && call.children().size() == 1
+        && call.nameParts().last().matches("mysql_(lower|upper)")) {
+      boolean lower = call.nameParts().last().endsWith("lower");
+      Expression text = call.children().head();
+      Expression mapping = lower ? new Lower(text) : new Upper(text);
+      mapping.setTagValue(STANDS_FOR, lower ? RowOperator.SIMPLE_LOWER : RowOperator.SIMPLE_UPPER);
+      return mapping;
     }
     return node;
   }
@@ -306,7 +322,10 @@ final class ExpressionTranslator {
       return RowExpression.call(
           RowOperator.INSTR, translate(locate.str()), translate(locate.substr()));
     }
-    RowOperator operator = OPERATORS.get(node.getClass().getSimpleName().toLowerCase(Locale.ROOT));
+    RowOperator operator =
+        node.getTagValue(STANDS_FOR).isDefined()
+            ? node.getTagValue(STANDS_FOR).get()
+            : OPERATORS.get(node.getClass().getSimpleName().toLowerCase(Locale.ROOT));
     if (operator == null
         || operator == RowOperator.VARIANT_GET
         || (node instanceof BinaryArithmetic arithmetic

@@ -257,6 +257,13 @@ class StoredExpressionDifferentialTest {
         .noneMatch(sql -> difference(sql, "UTC", rows).isPresent());
   }
 
+  @Test
+  void parsesTheCaseMappingsOfMysqlAgain() {
+    String sql = "mysql_upper(mysql_lower(text))";
+    RowExpression stored = inZone("UTC", () -> stored(sql, DataType.STRING));
+    assertThat(ExpressionTranslator.sql(stored, TABLE)).isEqualTo(sql);
+  }
+
   private Optional<String> difference(String sql, String zone, List<Object[]> rows) {
     Expression spark = inZone(zone, () -> analyzed(sql));
     DataType type = SparkTypes.fromSpark(spark.dataType()).orElseThrow();

@@ -30,7 +30,9 @@ final class FractionDigits {
   static final int MAX = 6;
 
   private static final TreeNodeTag<Integer> DIGITS = new TreeNodeTag<>("arrowraft.fractionDigits");
-  private static final Pattern FRACTION = Pattern.compile("\\.(\\d*+)[^.]*+$");
+
+  /** Dots can also separate the parts of a date. */
+  private static final Pattern FRACTION = Pattern.compile("(?:^[^.]*+|:\\d++)\\.(\\d*+)[^.]*+$");
 
   private FractionDigits() {}
 

@@ -155,7 +155,10 @@ final class MysqlComparisons {
         "nullif",
         2,
         2,
-        a -> ifElse(equal(a.get(0), a.get(1)), List.of(nullOf(a.get(0).dataType()), a.get(0))));
+        a ->
+            ifElse(
+                compareYears(Operator.EQUAL, a.get(0), a.get(1)),
+                List.of(nullOf(a.get(0).dataType()), a.get(0))));
     table.define("lag lead", 1, 3, MysqlComparisons::shifted);
     table.define("greatest least", 2, ANY, MysqlComparisons::extreme);
     table.define("interval", 2, ANY, a -> interval(a.get(0), a.from(1, value -> value)));
@@ -334,7 +337,7 @@ final class MysqlComparisons {
       throw SqlError.INVALID_ARGUMENT.exception(
           "A row of %d values cannot be compared with a row of %d.", left.size(), right.size());
     }
-    Expression first = compare(operator, left.get(0), right.get(0));
+    Expression first = compareYears(operator, left.get(0), right.get(0));
     if (left.size() == 1) {
       return first;
     }
@@ -348,8 +351,8 @@ final class MysqlComparisons {
 
     Operator strict = less ? Operator.LESS : Operator.GREATER;
     return new And(
-        compare(operator.weak(), left.get(0), right.get(0)),
-        new Or(compare(strict, left.get(0), right.get(0)), rest));
+        compareYears(operator.weak(), left.get(0), right.get(0)),
+        new Or(compareYears(strict, left.get(0), right.get(0)), rest));
   }
 
   private static Expression compareJson(Operator operator, Expression left, Expression right) {
@@ -372,7 +375,9 @@ final class MysqlComparisons {
         compareYears(Operator.LESS_OR_EQUAL, value, high));
   }
 
-  private static Expression in(Expression value, List<Expression> candidates) {
+  private static Expression in(Expression value, List<Expression> given) {
+    // MySQL turns a list of one value into an equality.
+    List<Expression> candidates = given.size() == 1 ? List.of(asYear(given.get(0), value)) : given;
     boolean row = value instanceof CreateNamedStruct;
     if (!row && !isJson(value)) {
       List<Expression> converted = new ArrayList<>();

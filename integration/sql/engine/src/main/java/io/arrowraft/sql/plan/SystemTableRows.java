@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.spark.SparkThrowable;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
@@ -173,16 +174,24 @@ final class SystemTableRows {
                           part instanceof Attribute
                               ? new BoundReference(0, part.dataType(), false)
                               : part));
-          accepted =
-              accepted.and(
-                  name ->
-                      Boolean.TRUE.equals(
-                          bound.eval(
-                              new GenericInternalRow(new Object[] {UTF8String.fromString(name)}))));
+          accepted = accepted.and(name -> mayHold(bound, name));
         }
       }
     }
     return accepted;
+  }
+
+  /** If the condition fails, the filter decides: its other conditions may exclude the row first. */
+  private static boolean mayHold(Expression condition, String name) {
+    try {
+      return Boolean.TRUE.equals(
+          condition.eval(new GenericInternalRow(new Object[] {UTF8String.fromString(name)})));
+    } catch (RuntimeException failure) {
+      if (failure instanceof SparkThrowable) {
+        return true;
+      }
+      throw failure;
+    }
   }
 
   private static Map<String, String> equalities(LogicalPlan node) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A session's {@code LOCK TABLES} and {@code FLUSH TABLES WITH READ LOCK}.
@@ -210,14 +211,25 @@ public final class TableLocks {
     }
   }
 
+  /** Runs DDL. The rows that it copies or rewrites do not count as changes of other writers. */
+  public <T> T changeSchema(Supplier<T> statement) {
+    if (queried) {
+      requireUnchanged();
+    }
+    T result = statement.get();
+    if (readAt != null) {
+      readAt = now();
+    }
+    return result;
+  }
+
   private void requireUnchanged() {
     Timestamp now = now();
     for (TableName table : locked.keySet()) {
       Optional<Long> id = idOf(table, now);
-      // The session's own ALTER TABLE may have copied the rows to a table with another id.
-      if (id.isPresent()
-          && isChangedByOthers(TableKeys.tableRange(id.get()), now)
-          && id.equals(idOf(table, readAt))) {
+      // TRUNCATE and a copying ALTER TABLE give the table another id.
+      if (!id.equals(idOf(table, readAt))
+          || (id.isPresent() && isChangedByOthers(TableKeys.tableRange(id.get()), now))) {
         throw SqlError.CHANGED_SINCE_READ.exception(
             "Another transaction has changed table '%s' since this session used it under LOCK TABLES. Lock the tables again, and repeat the queries.",
             table);

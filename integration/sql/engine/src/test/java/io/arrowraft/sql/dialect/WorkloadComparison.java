@@ -1,5 +1,7 @@
 package io.arrowraft.sql.dialect;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.arrowraft.sql.dialect.GeneratedWorkload.Step;
 import java.io.IOException;
 import java.sql.Connection;
@@ -62,7 +64,7 @@ final class WorkloadComparison {
     // A write is repeated from a savepoint. BEGIN commits the statements before it.
     mysql.setAutoCommit(false);
     onMysql("SET group_concat_max_len = 1000000");
-    ours.apply("SET max_execution_time = 120000");
+    configure("SET max_execution_time = 120000");
   }
 
   Map<Verdict, Integer> counts() {
@@ -76,7 +78,7 @@ final class WorkloadComparison {
     for (Step step : GeneratedWorkload.of(seed)) {
       boolean pushed = step.isQuery() && ++queries % 4 == 0;
       String route = "SET arrowraft_route = '" + (pushed ? "coprocessor" : "auto") + "'";
-      ours.apply(route);
+      configure(route);
       Savepoint before = step.check() == null ? null : mysql.setSavepoint();
       List<ComparedOutcome> actual = outcomes(ours, step.sql(), step);
       List<ComparedOutcome> expected = outcomes(this::onMysql, step.sql(), step);
@@ -159,6 +161,10 @@ final class WorkloadComparison {
     boolean ordered = step.sql().matches(".* ORDER BY \\d[^()]*");
     return ours.get(0).agreesWith(theirs.get(0), ordered)
         && (step.check() == null || ours.get(1).agreesWith(theirs.get(1), false));
+  }
+
+  private void configure(String setting) {
+    assertThat(ours.apply(setting).failed()).as(setting).isFalse();
   }
 
   private ComparedOutcome onMysql(String sql) {

@@ -4,6 +4,7 @@ import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.table.collation.Collation;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -30,6 +31,9 @@ public final class MysqlStrings {
 
   private static final Pattern NAMED_CLASS = Pattern.compile("\\[:[\\w<>= -]++:]");
   private static final Pattern NEGATED_CLASS = Pattern.compile("\\[:\\^[\\w= -]++:]");
+
+  private static final UTF8String LATIN1 =
+      UTF8String.fromString(Collation.LATIN1_SWEDISH_CI.sqlName());
 
   private MysqlStrings() {}
 
@@ -140,7 +144,8 @@ public final class MysqlStrings {
       return locate(sought, text, start);
     }
     UTF8String folded = CollationCalls.fold(sought, collation);
-    if (sought.isFullAscii() && text.isFullAscii()) {
+    // Each character of latin1 has one byte in MySQL.
+    if ((sought.isFullAscii() && text.isFullAscii()) || collation.equals(LATIN1)) {
       return locate(folded, CollationCalls.fold(text, collation), start);
     }
     byte[] wanted = unpaddedKey(sought, collation);
