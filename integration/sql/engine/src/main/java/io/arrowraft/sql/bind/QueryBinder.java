@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.spark.sql.AnalysisException;
 import org.apache.spark.sql.catalyst.analysis.DeduplicateRelations;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -34,6 +35,7 @@ import org.apache.spark.sql.catalyst.plans.logical.CTERelationDef;
 import org.apache.spark.sql.catalyst.plans.logical.Except;
 import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.Intersect;
+import org.apache.spark.sql.catalyst.plans.logical.LateralJoin;
 import org.apache.spark.sql.catalyst.plans.logical.LocalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Offset;
@@ -131,10 +133,21 @@ final class QueryBinder {
     return shared.isEmpty() ? plan : new WithCTE(plan, seq(List.copyOf(shared)));
   }
 
-  /** Returns a part of the plan, after checking that Catalyst can decorrelate it. */
-  LogicalPlan checked(LogicalPlan part) {
-    planning.checked(withShared(part));
-    return part;
+  /**
+   * Returns a join with a {@code LATERAL} table, after checking that Catalyst can decorrelate it.
+   */
+  LogicalPlan checked(LateralJoin join) {
+    try {
+      planning.checked(withShared(join));
+    } catch (Exception failure) {
+      // Catalyst's message would show its own plan.
+      if (failure instanceof AnalysisException rejected && "0A000".equals(rejected.getSqlState())) {
+        throw SqlError.UNSUPPORTED.exception(
+            "This LATERAL table cannot be converted to a join. Refer to earlier tables only in its WHERE clause, or use a subquery in the select list.");
+      }
+      throw failure;
+    }
+    return join;
   }
 
   /** Optimizes a complete plan. */
