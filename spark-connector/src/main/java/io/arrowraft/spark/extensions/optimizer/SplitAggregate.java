@@ -133,6 +133,10 @@ final class SplitAggregate {
     NotPushableException.unless(
         call.filter().isEmpty(), "a DISTINCT aggregate has a FILTER clause");
     Expression function = call.aggregateFunction();
+    // Without a grouping key, a region returns a partial result even if it has no rows.
+    NotPushableException.unless(
+        function.children().exists(value -> !value.foldable()),
+        "a DISTINCT aggregate has only constants");
     List<Expression> keys =
         Trees.list(function.children()).stream()
             .map(value -> value.foldable() ? value : parts.key(value))

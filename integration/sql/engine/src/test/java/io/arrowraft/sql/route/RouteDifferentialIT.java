@@ -85,6 +85,19 @@ class RouteDifferentialIT {
     assertThat(comparison.nonEmpty()).isEqualTo(conditions.size());
   }
 
+  @Test
+  void distinctAggregateOfAConstantSeesThatThereAreNoRows() {
+    RouteComparison comparison = new RouteComparison();
+    try (TestSession session = SqlFixture.session()) {
+      session.run("CREATE TABLE t (id INT PRIMARY KEY, n INT)", "INSERT INTO t VALUES (1, 1)");
+      comparison.compare(
+          session,
+          "SELECT sum(DISTINCT 2.75), count(DISTINCT 1), count(*) FROM t WHERE n = 2",
+          false);
+    }
+    assertThat(comparison.differences()).isEmpty();
+  }
+
   @Tag("nightly")
   @ParameterizedTest
   @MethodSource("seeds")
