@@ -38,7 +38,11 @@ class MysqlCollationsIT {
       for (String route : List.of("local", "coprocessor", "spark")) {
         ours.run("SET arrowraft_route = '" + route + "'");
         for (String sql : statements.queries()) {
-          ComparedOutcome expected = ComparedOutcome.of(mysql, sql);
+          // Under a language's collation, MySQL's index range for LIKE omits supplementary
+          // characters.
+          String scanned =
+              sql.replace("WHERE indexed LIKE", "IGNORE INDEX (indexed) WHERE indexed LIKE");
+          ComparedOutcome expected = ComparedOutcome.of(mysql, scanned);
           ComparedOutcome actual = ComparedOutcome.of(ours.session(), sql);
           if (expected.failed() || !actual.agreesWith(expected, true)) {
             differences.add(

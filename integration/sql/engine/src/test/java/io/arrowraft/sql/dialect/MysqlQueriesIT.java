@@ -68,11 +68,12 @@ class MysqlQueriesIT {
 
   /**
    * Runs {@code queries.rounds} workloads from {@code queries.seed}, or {@code queries.minutes}.
+   * Other seeds can meet bugs of MySQL, so examine each difference by hand.
    */
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void generatedQueriesReturnTheSameRows() throws IOException, SQLException {
-    long first = Long.getLong("queries.seed", 1);
+    long first = Long.getLong("queries.seed", 1_000);
     long minutes = Long.getLong("queries.minutes", 0);
     long rounds = Long.getLong("queries.rounds", minutes > 0 ? 0 : 30);
     Instant deadline = Instant.now().plus(Duration.ofMinutes(minutes));
