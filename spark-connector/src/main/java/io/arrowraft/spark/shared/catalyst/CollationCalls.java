@@ -119,10 +119,14 @@ public final class CollationCalls {
     }
     Expression text = node.children().head();
 
-    return text.references().isEmpty() && !(text instanceof PrettyAttribute)
-        ? text
-        : new PrettyAttribute(
-            text.sql() + " COLLATE " + collationOf(node).sqlName(), node.dataType());
+    if (text.references().isEmpty() && !(text instanceof PrettyAttribute)) {
+      // The enclosing expressions check the types of their operands.
+      return text.dataType().equals(node.dataType())
+          ? text
+          : new PrettyAttribute(text.sql(), node.dataType());
+    }
+    return new PrettyAttribute(
+        text.sql() + " COLLATE " + collationOf(node).sqlName(), node.dataType());
   }
 
   private static Expression name(Collation collation) {
