@@ -42,9 +42,11 @@ import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
 import org.apache.spark.sql.catalyst.optimizer.CollapseProject;
+import org.apache.spark.sql.catalyst.plans.InnerLike;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
@@ -209,10 +211,22 @@ final class Subqueries {
     }
     return (LateralSubquery)
         joined(
-            rows,
+            rows.transformUp(Trees.everywhere(Subqueries::withCorrelationInFilter)),
             (plan, outer) ->
                 new LateralSubquery(
                     plan, outer, NamedExpression.newExprId(), seq(List.of()), Option.empty()));
+  }
+
+  /** Catalyst loses the outer references above a join whose condition alone is correlated. */
+  private static LogicalPlan withCorrelationInFilter(LogicalPlan node) {
+    if (node instanceof Join join
+        && join.joinType() instanceof InnerLike
+        && join.condition().exists(on -> on.exists(OuterReference.class::isInstance))) {
+      return new Filter(
+          join.condition().get(),
+          new Join(join.left(), join.right(), join.joinType(), Option.empty(), join.hint()));
+    }
+    return node;
   }
 
   private boolean isOwn(Expression node) {
