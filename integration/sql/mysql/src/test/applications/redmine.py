@@ -69,7 +69,9 @@ def browse(browser):
                  "time_entries/report?criteria[]=user&criteria[]=cf_1&columns=month", "issues/gantt?year=2024&month=3",
                  "issues/calendar?year=2024&month=3", "projects/shop/wiki/Start/history", "users", "workflows", "admin/projects"):
         status, page, _ = browser.send("/" + path)
-        print(path, status, re.findall(r'<tr id="issue-(\d+)', page), re.findall(r'class="(?:value|hours hours-\w+)">([\d.:]+)', page))
+        issues = re.findall(r'<tr id="issue-(\d+)', page)
+        # This page sorts by the second of the last update, which depends on the speed of the run.
+        print(path, status, sorted(issues) if path == "my/page" else issues, re.findall(r'class="(?:value|hours hours-\w+)">([\d.:]+)', page))
 
 
 with tempfile.TemporaryDirectory() as directory:
