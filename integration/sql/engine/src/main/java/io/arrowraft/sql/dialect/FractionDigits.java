@@ -18,7 +18,6 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.LeafExpression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.OffsetWindowFunction;
-import org.apache.spark.sql.catalyst.expressions.aggregate.Last;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 
 /**
@@ -36,13 +35,13 @@ final class FractionDigits {
 
   private FractionDigits() {}
 
-  /** Returns the digits of a time, or those that another value has when it is converted to one. */
+  /** Returns the fractional digits that a value has as a time, after any conversion. */
   static OptionalInt of(Expression given) {
     if (given.containsTag(DIGITS)) {
       return OptionalInt.of(given.getTagValue(DIGITS).get());
     }
     Expression value = DeclaredColumns.origin(given);
-    if (value instanceof OffsetWindowFunction || value instanceof Last) {
+    if (value instanceof OffsetWindowFunction) {
       return widest(list(value.children()).stream().filter(FractionDigits::isTemporal).toList());
     } else if (isString(value) && value instanceof Literal text) {
       Matcher fraction = FRACTION.matcher(String.valueOf(text.value()));

@@ -8,8 +8,9 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * The two texts of a view. Its query is always Spark SQL. A view that was created in MySQL's
- * dialect also has its own text among its settings, which Spark replaces together with the query.
+ * The two SQL definitions of a view. Its query is always Spark SQL. A view that was created in
+ * MySQL's dialect also has its own text among its settings, which Spark replaces together with the
+ * query.
  */
 public final class ViewText {
   /** The name of the setting that holds the text in MySQL's dialect. */

@@ -13,7 +13,7 @@ import scala.Option;
  * Catalyst's optimizer with a cheaper loop over its rules. Catalyst's loop times, logs and
  * validates each of several hundred calls, and does so again for each subquery. Thread-safe.
  */
-final class FixedPointOptimizer extends Optimizer {
+public final class FixedPointOptimizer extends Optimizer {
   private record Stage(List<Rule<LogicalPlan>> rules, int passesMax) {}
 
   private final List<Stage> stages;
@@ -42,7 +42,8 @@ final class FixedPointOptimizer extends Optimizer {
 
   /** Applies rules in turn, until none has an effect or a pass ends with the plan it began with. */
   @SuppressWarnings("ReferenceEquality")
-  static LogicalPlan repeat(List<Rule<LogicalPlan>> rules, int passesMax, LogicalPlan initial) {
+  public static LogicalPlan repeat(
+      List<Rule<LogicalPlan>> rules, int passesMax, LogicalPlan initial) {
     LogicalPlan plan = initial;
     LogicalPlan before = null;
     int ineffective = 0;

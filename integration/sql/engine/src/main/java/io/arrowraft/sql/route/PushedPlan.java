@@ -5,6 +5,7 @@ import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.shared.ConnectorRules;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.limit.LikeRules;
+import io.arrowraft.sql.plan.FixedPointOptimizer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -75,17 +76,7 @@ record PushedPlan(LogicalPlan plan) {
   }
 
   private static LogicalPlan repeat(List<Rule<LogicalPlan>> rules, LogicalPlan initial) {
-    LogicalPlan plan = initial;
-    for (int pass = 0; pass < PASSES_MAX; pass++) {
-      LogicalPlan before = plan;
-      for (Rule<LogicalPlan> rule : rules) {
-        plan = rule.apply(plan);
-      }
-      if (plan.fastEquals(before)) {
-        break;
-      }
-    }
-    return plan;
+    return FixedPointOptimizer.repeat(rules, PASSES_MAX, initial);
   }
 
   /**
