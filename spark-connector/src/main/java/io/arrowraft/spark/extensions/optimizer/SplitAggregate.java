@@ -135,7 +135,7 @@ final class SplitAggregate {
     Expression function = call.aggregateFunction();
     // Without a grouping key, a region returns a partial result even if it has no rows.
     NotPushableException.unless(
-        function.children().exists(value -> !value.foldable()),
+        !groupBy.isEmpty() || function.children().exists(value -> !value.foldable()),
         "a DISTINCT aggregate has only constants");
     List<Expression> keys =
         Trees.list(function.children()).stream()
