@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-plan</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-engine</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-catalog</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId></dependency>
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
@@ -62,7 +63,6 @@
                     <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-pd:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-coprocessor-engine:*:*:compile</exclude>
                     <exclude>io.arrowraft:arrowraft-coprocessor-columnar:*:*:compile</exclude>
                   </excludes>
                 </bannedDependencies>
