@@ -389,6 +389,7 @@ public class TikvTable
         && schema.equals(that.schema)
         && catalogOptions.equals(that.catalogOptions)
         && timeTravel.equals(that.timeTravel)
+        && cluster.host().uncommitted().equals(that.cluster.host().uncommitted())
         && Objects.equals(writing, that.writing);
   }
 

@@ -291,14 +291,20 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public BatchSource batches(TikvReadOptions options) {
-    return new StoreBatchSource(
-        location,
-        options.prefetchBatches(),
-        options.timeout().toSeconds(),
-        options.routing(),
-        host.regionsPerTask().orElse(0),
-        host.acceptsDictionaries(),
-        host.query().orElse(null));
+    BatchSource stores =
+        new StoreBatchSource(
+            location,
+            options.prefetchBatches(),
+            options.timeout().toSeconds(),
+            options.routing(),
+            host.regionsPerTask().orElse(0),
+            host.acceptsDictionaries(),
+            host.query().orElse(null));
+    return host.uncommitted()
+        .<BatchSource>map(
+            rows ->
+                task -> rows.open(task, stores, SharedClients.instance().to(location).allocator()))
+        .orElse(stores);
   }
 
   @Override

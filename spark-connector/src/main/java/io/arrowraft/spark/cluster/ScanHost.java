@@ -39,6 +39,14 @@ public interface ScanHost {
     return Optional.empty();
   }
 
+  /**
+   * Returns the uncommitted rows that scans must see. A host that has any serves only their table,
+   * and runs its tasks in this process.
+   */
+  default Optional<UncommittedRows> uncommitted() {
+    return Optional.empty();
+  }
+
   /** Protects the versions that a scan reads from garbage collection, before its tasks run. */
   void protect(RunningQueries.Read read);
 }

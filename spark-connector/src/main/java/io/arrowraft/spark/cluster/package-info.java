@@ -7,7 +7,8 @@
  * <ol>
  *   <li>{@code TikvCluster} lists the operations that planning needs. {@code ConnectedCluster}
  *       implements it with a client; tests use a fake.
- *   <li>{@code ScanHost} is what scans need from the process that runs them, usually Spark.
+ *   <li>{@code ScanHost} is what scans need from the process that runs them, usually Spark. The SQL
+ *       server can add the {@code UncommittedRows} of a transaction.
  *   <li>{@code QueryTimestamp} is the read timestamp of a query. {@code RunningQueries} and {@code
  *       IdlePlans} protect it from garbage collection.
  *   <li>{@code ClusterCatalog} runs DDL operations, and starts imports ({@code StagedRows}, {@code

@@ -104,7 +104,7 @@ public final class ScanRewrite {
    * list if the scan does not read all its rows in key order.
    */
   public List<Integer> keyPrefix() {
-    return original.batch().path().isTable() && !spec.hasLimitOrOffset() && !spec.hasFixedTasks()
+    return original.batch().readsInKeyOrder() && !spec.hasLimitOrOffset() && !spec.hasFixedTasks()
         ? KeyOrder.prefix(spec)
         : List.of();
   }

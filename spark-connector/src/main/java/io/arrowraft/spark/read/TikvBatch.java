@@ -8,6 +8,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.cluster.UncommittedRows;
 import io.arrowraft.spark.options.IndexChoice;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.read.access.AccessPath;
@@ -54,7 +55,7 @@ final class TikvBatch implements Batch {
     List<Expression> conditions = spec.withSample(Optional.empty()).conditions();
     this.estimates = new ScanEstimates(lookups, spec.schema(), conditions);
     this.path =
-        spec.hasFixedTasks()
+        spec.hasFixedTasks() || uncommitted().isPresent()
             ? AccessPath.TABLE
             : new AccessPlanner(spec.schema(), conditions, request, estimates)
                 .choose(spec.options().index());
@@ -70,9 +71,18 @@ final class TikvBatch implements Batch {
     return path;
   }
 
+  Optional<UncommittedRows> uncommitted() {
+    return cluster.host().uncommitted();
+  }
+
+  /** Returns whether each task reads its rows in primary key order. */
+  boolean readsInKeyOrder() {
+    return path.isTable() && uncommitted().isEmpty();
+  }
+
   /** Returns the order of the rows within each task. */
   SortOrder[] order() {
-    return path.isTable() ? KeyOrder.of(spec) : new SortOrder[0];
+    return readsInKeyOrder() ? KeyOrder.of(spec) : new SortOrder[0];
   }
 
   TikvStatistics statistics() {
@@ -191,6 +201,7 @@ final class TikvBatch implements Batch {
         && spec.offset().equals(that.spec.offset())
         && spec.aligned().equals(that.spec.aligned())
         && spec.hasFixedTasks() == that.spec.hasFixedTasks()
+        && uncommitted().equals(that.uncommitted())
         && timestamp.isSameAs(that.timestamp);
   }
 

@@ -219,6 +219,7 @@ public final class TikvScan
         + planned.describe()
         + (notPushed.isEmpty() ? "" : ", not pushed=[" + String.join("; ", notPushed) + "]")
         + batch.path().explanation()
+        + batch.uncommitted().map(rows -> ", uncommitted rows=" + rows.size()).orElse("")
         + ", read timestamp="
         + Timestamps.describe(batch.timestamp())
         + ", regions="

@@ -188,8 +188,10 @@ public final class TikvScanBuilder
    * Returns whether the requested rows are the first rows of the key ranges, so that more tasks
    * would only read more data.
    */
-  private static boolean suitsOneTask(ScanSpec first) {
-    return KeyOrder.satisfies(first.schema(), first.order()) && KeyOrder.isOnlyBounded(first);
+  private boolean suitsOneTask(ScanSpec first) {
+    return cluster.host().uncommitted().isEmpty()
+        && KeyOrder.satisfies(first.schema(), first.order())
+        && KeyOrder.isOnlyBounded(first);
   }
 
   private boolean acceptsLimit() {

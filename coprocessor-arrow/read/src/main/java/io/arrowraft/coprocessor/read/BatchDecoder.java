@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.read;
 
+import io.arrowraft.coprocessor.plan.Plan;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * Decodes an Arrow IPC record batch message into vectors without copying: the vectors' buffers are
  * slices of the message buffer. Confined to one thread.
  */
-final class BatchDecoder implements AutoCloseable {
+public final class BatchDecoder implements AutoCloseable {
   /** The marker that precedes the metadata length since Arrow 0.15. */
   private static final int CONTINUATION = -1;
 
@@ -41,6 +43,11 @@ final class BatchDecoder implements AutoCloseable {
 
   /** One IPC message of a buffer. The body's offsets are relative to the buffer. */
   private record Part(Message header, long bodyStart, long end) {}
+
+  /** Creates a decoder for the results of a plan. */
+  public BatchDecoder(Plan plan, BufferAllocator allocator) {
+    this(ArrowSchemas.of(plan.columns()), allocator);
+  }
 
   BatchDecoder(Schema schema, BufferAllocator allocator) {
     this.schema = schema;
@@ -84,6 +91,13 @@ final class BatchDecoder implements AutoCloseable {
       load(root, (RecordBatch) part.header().header(new RecordBatch()), message, part);
       return new ReadBatch(root.getFieldVectors(), root.getRowCount(), values);
     }
+  }
+
+  /** Same as {@link #decode}, for a message whose buffer the caller will reuse. */
+  public ReadBatch decodeCopy(ByteBuffer message) {
+    ArrowBuf copy = allocator.buffer(message.remaining());
+    copy.setBytes(0, message, message.position(), message.remaining());
+    return decode(copy);
   }
 
   private static Part partAt(ArrowBuf message, long start) {

@@ -91,7 +91,7 @@ final class RegionTableReader implements TableReader {
     for (RegionRanges target : await(calls.regionsOf(read.ranges(), read.routing(), session))) {
       regions.add(new RegionRead(target));
     }
-    this.decoder = new BatchDecoder(ArrowSchemas.of(read.plan().plan().columns()), allocator);
+    this.decoder = new BatchDecoder(read.plan().plan(), allocator);
     try {
       openStreams();
     } catch (RuntimeException failure) {

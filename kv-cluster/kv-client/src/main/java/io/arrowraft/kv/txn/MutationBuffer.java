@@ -3,6 +3,7 @@ package io.arrowraft.kv.txn;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.keyvalue.KeyValueValidator;
 import io.arrowraft.kv.txn.Mutation.Kind;
 import java.util.ArrayList;
@@ -172,6 +173,19 @@ final class MutationBuffer {
   SortedMap<Bytes, Mutation> copyOf(Bytes start, Bytes end) {
     return new TreeMap<>(
         end.isEmpty() ? byKey.tailMap(start) : byKey.subMap(start, true, end, false));
+  }
+
+  /** See {@link TransactionalReader#bufferedWrites}. */
+  List<KeyChange> writesIn(KeyRange range) {
+    return copyOf(range.start(), range.end()).values().stream()
+        .filter(Mutation::decidesReads)
+        .map(
+            each ->
+                new KeyChange(
+                    each.storesValue() ? KeyChange.Kind.PUT : KeyChange.Kind.DELETE,
+                    each.key(),
+                    each.value()))
+        .toList();
   }
 
   Savepoint savepoint() {

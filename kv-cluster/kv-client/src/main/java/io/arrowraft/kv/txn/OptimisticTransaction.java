@@ -173,6 +173,12 @@ public final class OptimisticTransaction implements WritableTransaction {
   }
 
   @Override
+  public CompletableFuture<List<KeyChange>> bufferedWrites(KeyRange range) {
+    requireOpen();
+    return CompletableFuture.completedFuture(buffer.writesIn(range));
+  }
+
+  @Override
   public boolean hasWritten(Bytes key) {
     return buffer.bufferedWrite(key).isPresent();
   }

@@ -139,6 +139,11 @@ public final class PessimisticTransaction implements WritableTransaction {
   }
 
   @Override
+  public CompletableFuture<List<KeyChange>> bufferedWrites(KeyRange range) {
+    return afterWrites(() -> CompletableFuture.completedFuture(buffer.writesIn(range)));
+  }
+
+  @Override
   public boolean hasWritten(Bytes key) {
     return buffer.bufferedWrite(key).isPresent();
   }

@@ -1,6 +1,7 @@
 package io.arrowraft.kv.txn;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.keyvalue.ScanPage;
 import io.arrowraft.kv.keyvalue.ScanRange;
@@ -53,6 +54,11 @@ public final class StatementReader implements TransactionalReader {
   @Override
   public CompletableFuture<Map<Bytes, Bytes>> overwritten(List<ScanRange> ranges) {
     return transaction.afterWrites(() -> reads.overwritten(ranges));
+  }
+
+  @Override
+  public CompletableFuture<List<KeyChange>> bufferedWrites(KeyRange range) {
+    return transaction.bufferedWrites(range);
   }
 
   @Override

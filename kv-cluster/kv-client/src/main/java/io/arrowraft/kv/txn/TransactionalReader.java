@@ -1,6 +1,7 @@
 package io.arrowraft.kv.txn;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.keyvalue.ScanPage;
 import io.arrowraft.kv.keyvalue.ScanRange;
@@ -39,6 +40,14 @@ public sealed interface TransactionalReader
    * limit.
    */
   CompletableFuture<ScanPage> scan(ScanRange range, int limit);
+
+  /**
+   * Returns the transaction's own writes that determine the reads in a range, as puts and deletes
+   * in key order. Later writes do not change the result.
+   */
+  default CompletableFuture<List<KeyChange>> bufferedWrites(KeyRange range) {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /** Returns whether a read of the key is served from the transaction's own writes. */
   default boolean hasWritten(Bytes key) {

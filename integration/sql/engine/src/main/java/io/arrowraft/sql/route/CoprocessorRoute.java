@@ -4,6 +4,8 @@ import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.ScanHost;
+import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.cluster.UncommittedRows;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.execute.ExternalLeaves;
@@ -47,9 +49,11 @@ final class CoprocessorRoute {
     AnalyticalRun run = new AnalyticalRun(queue, context);
     SQLConf conf = CatalystSetup.settings(context.session().timeZone());
     long timestamp = context.reader().timestamp().value();
+    TransactionWrites writes = new TransactionWrites(context);
     PlanBinder binder =
         new PlanBinder(
-            ConnectedCluster.at(context.engine().location(), new Host(regions, context.query())),
+            cluster(context, Optional.empty()),
+            table -> cluster(context, writes.of(table)),
             Map.of(ConnectorOption.PREFETCH_BATCHES.key(), Integer.toString(PREFETCH_BATCHES)));
     return run.interruptibly(
         () ->
@@ -57,8 +61,13 @@ final class CoprocessorRoute {
                 conf,
                 () -> {
                   LogicalPlan bound = binder.bind(plan.optimized(), parameters, timestamp);
-                  return new Execution(conf, parameters, PushedPlan.of(bound), run);
+                  return new Execution(conf, parameters, PushedPlan.of(bound), writes, run);
                 }));
+  }
+
+  private TikvCluster cluster(StatementContext context, Optional<UncommittedRows> uncommitted) {
+    return ConnectedCluster.at(
+        context.engine().location(), new Host(regions, context.query(), uncommitted));
   }
 
   /** One execution of a query. It starts with the first request for rows or batches. */
@@ -66,15 +75,26 @@ final class CoprocessorRoute {
     private final SQLConf conf;
     private final Object[] parameters;
     private final PushedPlan pushed;
+    private final TransactionWrites writes;
     private final AnalyticalRun run;
     private final List<ScanRows> scans = new ArrayList<>();
     private RowStream rows;
 
-    private Execution(SQLConf conf, Object[] parameters, PushedPlan pushed, AnalyticalRun run) {
+    private Execution(
+        SQLConf conf,
+        Object[] parameters,
+        PushedPlan pushed,
+        TransactionWrites writes,
+        AnalyticalRun run) {
       this.conf = conf;
       this.parameters = parameters;
       this.pushed = pushed;
+      this.writes = writes;
       this.run = run;
+    }
+
+    TransactionWrites writes() {
+      return writes;
     }
 
     PushedPlan.Estimate estimate() {
@@ -154,7 +174,8 @@ final class CoprocessorRoute {
   }
 
   /** Runs each scan as one task that reads several regions at a time. */
-  private record Host(int regions, QueryTag tag) implements ScanHost {
+  private record Host(int regions, QueryTag tag, Optional<UncommittedRows> uncommitted)
+      implements ScanHost {
     @Override
     public Optional<QueryTag> query() {
       return Optional.of(tag);

@@ -10,9 +10,11 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.StoreArithmetic;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.plan.PlanTrees;
+import io.arrowraft.table.TableSchema;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.execution.datasources.v2.ChangelogTable;
@@ -21,22 +23,29 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
  * Prepares a shared plan for one execution with the connector: parameters become literals, and
- * tables become the connector's tables at the statement's timestamp. Thread-safe.
+ * tables become the connector's tables at the statement's timestamp.
  */
 final class PlanBinder {
   private final TikvCluster cluster;
+  private final Function<TableSchema, TikvCluster> current;
   private final CaseInsensitiveStringMap options;
 
   /**
+   * @param current returns the cluster for a table that is read at the statement's timestamp, and
+   *     therefore with its transaction's writes
    * @param options read options of the connector
    */
-  PlanBinder(TikvCluster cluster, Map<String, String> options) {
+  PlanBinder(
+      TikvCluster cluster,
+      Function<TableSchema, TikvCluster> current,
+      Map<String, String> options) {
     Map<String, String> all = new HashMap<>(options);
     // The order of additions differs between the routes anyway.
     all.put(ConnectorOption.FLOATING_SUM.key(), "true");
     // A plan never runs twice, so its snapshot needs no protection after its end.
     all.put(ConnectorOption.HOLD_SECONDS_IDLE.key(), "0");
     this.cluster = cluster;
+    this.current = current;
     this.options = new CaseInsensitiveStringMap(all);
   }
 
@@ -64,7 +73,7 @@ final class PlanBinder {
     }
     SqlTable stored = (SqlTable) table;
     return TikvTable.of(
-        cluster,
+        stored.timestamp().isPresent() ? cluster : current.apply(stored.tableSchema()),
         stored.tableSchema(),
         options,
         OptionalLong.of(stored.timestamp().orElse(timestamp)));

@@ -78,8 +78,8 @@ record PlanSources(
     Trees.list(node.subqueries()).forEach(subquery -> collect(subquery, leaves));
   }
 
-  /** Returns why only the server can run the query in a statement, or null if any route can. */
-  String localOnly(StatementContext context) {
+  /** Returns why only the server can run the query, or null if other routes can. */
+  String localOnly() {
     if (locks) {
       return "the query locks rows";
     } else if (perRow) {
@@ -89,6 +89,11 @@ record PlanSources(
     } else if (distinctRecursion) {
       return "a recursive query removes duplicates";
     }
+    return null;
+  }
+
+  /** Returns why Spark, which sees only committed rows, cannot run the query, or null if it can. */
+  String notOnSpark(StatementContext context) {
     for (int i = 0; i < current.size(); i++) {
       if (context.hasWritten(current.get(i))) {
         return "the transaction has written to " + current.get(i);

@@ -57,14 +57,18 @@ public final class QueryRouter implements AutoCloseable {
               case COPROCESSOR -> choice.pushed();
               case SPARK -> spark.execute(plan, parameters, context);
             };
-    if (!choice.movable()) {
+    Route fallback = selector.fallback(choice, plan, context);
+    if (fallback == null) {
       return start.get();
     }
-    return SparkFallback.start(
+    return MemoryFallback.start(
         start,
         () -> {
+          onStart(fallback, plan, context);
+          if (fallback == Route.LOCAL) {
+            return local.execute(plan, parameters, context);
+          }
           meters.onFallback();
-          onStart(Route.SPARK, plan, context);
           return spark.execute(plan, parameters, context);
         });
   }

@@ -27,11 +27,14 @@ final class RouteSelector {
   /** Approximate microseconds for a row that a coprocessor returns. */
   private static final double SENT_ROW_COST = 0.5;
 
+  /** Approximate microseconds for a key range that a store seeks to. */
+  private static final double RANGE_COST = 8;
+
   /**
    * The route of one execution.
    *
    * @param reason for {@code EXPLAIN}; computed lazily, because short queries never need it
-   * @param movable whether the query may restart on Spark
+   * @param movable whether the query may restart on the {@link #fallback} route
    * @param pushed the planned execution on the coprocessor route; otherwise null
    * @param prepared the execution that produced the estimate for the local route, which the caller
    *     must start or close; otherwise null
@@ -70,11 +73,44 @@ final class RouteSelector {
 
   Choice choose(QueryPlan plan, Object[] parameters, StatementContext context) {
     PlanSources read = sources(plan);
-    String localOnly = read.localOnly(context);
-    if (localOnly != null) {
-      local.unsupported(plan, context).ifPresent(why -> reject(why, localOnly));
-      return new Choice(Route.LOCAL, () -> localOnly, false, null);
+    String restriction = read.localOnly();
+    if (restriction == null) {
+      Choice best = best(plan, read, parameters, context);
+      restriction =
+          switch (best.route()) {
+            case LOCAL -> null;
+            case COPROCESSOR ->
+                best.pushed().writes().fitInRequest()
+                    ? null
+                    : "the transaction has written too many scattered rows";
+            case SPARK -> read.notOnSpark(context);
+          };
+      if (restriction == null) {
+        return best;
+      }
     }
+    String reason = restriction;
+    local.unsupported(plan, context).ifPresent(why -> reject(why, reason));
+    return new Choice(Route.LOCAL, () -> reason, false, null);
+  }
+
+  /**
+   * Returns the route on which a query restarts if it reaches the memory limit, or null. If Spark
+   * cannot run it, the local route may still need less memory, because it joins through indexes.
+   */
+  Route fallback(Choice choice, QueryPlan plan, StatementContext context) {
+    if (!choice.movable()) {
+      return null;
+    } else if (sources(plan).notOnSpark(context) == null) {
+      return Route.SPARK;
+    }
+    return choice.route() != Route.LOCAL && local.unsupported(plan, context).isEmpty()
+        ? Route.LOCAL
+        : null;
+  }
+
+  private Choice best(
+      QueryPlan plan, PlanSources read, Object[] parameters, StatementContext context) {
     String forced = context.session().variable(VARIABLE).value().toString();
     if (!forced.equals("auto")) {
       return forced(Route.valueOf(forced.toUpperCase(Locale.ROOT)), plan, parameters, context);
@@ -107,7 +143,9 @@ final class RouteSelector {
     PushedPlan.Estimate estimate = execution.estimate();
     if (localRows <= mergedRowsMax
         && localRows * LOCAL_ROW_COST
-            < estimate.read() * SCANNED_ROW_COST + estimate.sent() * SENT_ROW_COST) {
+            < estimate.read() * SCANNED_ROW_COST
+                + estimate.sent() * SENT_ROW_COST
+                + execution.writes().ranges() * RANGE_COST) {
       return new Choice(
           Route.LOCAL,
           () ->

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.shared.ConnectorRules;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.config.SqlSettings;
@@ -86,7 +87,8 @@ final class SparkRoute implements AutoCloseable {
   SparkRoute(EngineContext engine, AnalyticsQueue queue) {
     this.engine = engine;
     this.queue = queue;
-    this.binder = new PlanBinder(ConnectedCluster.at(engine.location()), Map.of());
+    TikvCluster cluster = ConnectedCluster.at(engine.location());
+    this.binder = new PlanBinder(cluster, table -> cluster, Map.of());
     this.application = new SparkApplication(engine.settings());
   }
 

@@ -53,7 +53,7 @@ public interface StatementContext {
   /** Records that the transaction writes to a table. */
   void markWritten(TableName name);
 
-  /** Returns whether the transaction may have written to a table, so that stores cannot read it. */
+  /** Returns whether the transaction may have written to a table. */
   boolean hasWritten(TableName name);
 
   /** Blocks for a result, until the statement is cancelled or times out. */

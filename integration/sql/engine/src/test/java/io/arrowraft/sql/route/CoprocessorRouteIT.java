@@ -3,6 +3,9 @@ package io.arrowraft.sql.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.ArrowBatches;
@@ -11,12 +14,16 @@ import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the choice of routes and the coprocessor route, none of which starts Spark. */
 class CoprocessorRouteIT {
@@ -87,13 +94,123 @@ class CoprocessorRouteIT {
   }
 
   @Test
-  void lockingReadsAndWrittenTablesStayLocal() {
+  void lockingReadsAndWrittenTablesDoNotRunOnSpark() {
     session.run("SET arrowraft_route = 'spark'", "BEGIN");
     assertThat(route("SELECT id FROM events WHERE kind = 3 FOR UPDATE"))
         .isEqualTo("Route: local (the query locks rows)");
     session.run("DELETE FROM events WHERE id = 0");
     assertThat(route("SELECT count(*) FROM events")).contains("local (the transaction has written");
     assertThat(session.rows("SELECT count(*) FROM events")).containsExactly("39999");
+  }
+
+  @Test
+  void largeQueriesOverlayUncommittedRowsAndShortOnesStayLocal() {
+    session.run(
+        "BEGIN",
+        "DELETE FROM events WHERE id IN (0, 255, 3999, 4000, 39999)",
+        "UPDATE events SET kind = 1 WHERE id % 1000 = 12",
+        "INSERT INTO events SELECT id + 40000, 1, 1, 'new' FROM range(5000)");
+    String sql = "SELECT count(*), min(id), max(id), count(if(kind = 1, 1, NULL)) FROM events";
+    assertThat(plan(sql))
+        .startsWith("Route: coprocessor")
+        .contains("pushed aggregates=[COUNT", "uncommitted rows=5045");
+    assertThat(session.rows(sql)).containsExactly("44995|1|44999|9040");
+    assertThat(route("SELECT * FROM events WHERE id = 12")).startsWith("Route: local (reads about");
+
+    session.run(
+        "INSERT INTO events SELECT -1 - kind, kind, count(*), '' FROM events GROUP BY kind");
+    assertThat(session.rows("SELECT amount FROM events WHERE id = -2")).containsExactly("9040.00");
+    try (RowStream rows = open("SELECT id FROM events WHERE kind = 1")) {
+      ArrowBatches batches = rows.batches().orElseThrow();
+      int count = 0;
+      for (VectorSchemaRoot batch = batches.next(); batch != null; batch = batches.next()) {
+        count += batch.getRowCount();
+      }
+      assertThat(count).isEqualTo(9041);
+    }
+    session.run("UPDATE events SET kind = 2000000000 WHERE id = 7");
+    session.fails(SqlError.NUMERIC_OVERFLOW, "SELECT max(kind * 9000000000000) FROM events");
+  }
+
+  @Test
+  void uncommittedRowsDisableThePushdownThatNeedsKeyOrderOrIndexes() {
+    session.run(
+        "SET arrowraft_route = 'coprocessor'",
+        "CREATE TABLE items (a INT, b INT, u INT, PRIMARY KEY (a, b), UNIQUE KEY (u))",
+        "INSERT INTO items VALUES (1, 1, 1), (2, 1, 2), (2, 2, 3), (3, 1, 4), (4, 1, 5)");
+    String having = "SELECT a FROM items GROUP BY a HAVING count(*) > 1 ORDER BY a";
+    String first = "SELECT u FROM items ORDER BY a, b LIMIT 2 OFFSET 1";
+    String indexed = "SELECT a FROM items WHERE u = 6";
+    assertThat(plan(having) + plan(first) + plan(indexed))
+        .contains("pushed having", "pushed offset", "access=");
+
+    session.run(
+        "BEGIN", "UPDATE items SET u = 6 WHERE u = 2", "INSERT INTO items VALUES (3, 2, 7)");
+    assertThat(session.rows(having)).containsExactly("2", "3");
+    assertThat(session.rows(first)).containsExactly("6", "3");
+    assertThat(session.rows(indexed)).containsExactly("2");
+    session.run("DELETE FROM items");
+    assertThat(session.rows("SELECT count(*) FROM items WHERE a = 1 AND b = 1"))
+        .containsExactly("0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REPEATABLE READ, 11", "READ COMMITTED, 31"})
+  void uncommittedRowsOverlayTheSnapshotOfTheIsolationLevelButNotTimeTravel(String level, int sum) {
+    String table = "levels_" + sum;
+    session.run(
+        "CREATE TABLE " + table + " (id INT PRIMARY KEY, v INT)",
+        "INSERT INTO " + table + " VALUES (1, 1), (2, 1)");
+    AsyncClient client = session.engine().context().client();
+    long before = client.await(client.timestamp()).value();
+    session.run(
+        "SET arrowraft_route = 'coprocessor'",
+        "SET SESSION TRANSACTION ISOLATION LEVEL " + level,
+        "BEGIN",
+        "UPDATE " + table + " SET v = 10 WHERE id = 1");
+    try (TestSession other = session.another()) {
+      other.run("INSERT INTO " + table + " VALUES (3, 20)");
+    }
+    session.run("SET arrowraft_dialect = 'spark'");
+    assertThat(
+            session.rows(
+                "SELECT sum(v), (SELECT sum(v) FROM %1$s VERSION AS OF %2$d) FROM %1$s"
+                    .formatted(table, before)))
+        .containsExactly(sum + "|2");
+  }
+
+  @Tag("nightly")
+  @Test
+  void queryOnUncommittedRowsRunsOrRestartsLocallyInsteadOfOnSpark() {
+    String sql =
+        "SELECT count(*), min(b.note), min(a.note) FROM events a JOIN events b ON a.id = b.id WHERE a.id < ";
+    try (SqlEngine engine =
+            SqlEngine.start(
+                SqlFixture.settings()
+                    .with(SqlSettings.STATEMENT_MEMORY, 2L << 20)
+                    .with(SqlSettings.MERGED_ROWS_MAX, 70_000),
+                new SimpleMeterRegistry());
+        TestSession small = SqlFixture.session(engine, Dialect.MYSQL, namespace)) {
+      small.run("BEGIN", "UPDATE events SET note = 'Changed' WHERE id = 1");
+      assertThat(small.rows("EXPLAIN " + sql + ROWS).get(0))
+          .contains("local (the transaction has written");
+      assertThat(small.rows("EXPLAIN " + sql + 25_000).get(0)).startsWith("Route: coprocessor");
+      assertThat(small.rows(sql + 25_000)).containsExactly("25000|Changed|Changed");
+      small.run("SET arrowraft_route = 'coprocessor'");
+      small.fails(SqlError.MEMORY_LIMIT, sql + 25_000);
+    }
+  }
+
+  @Test
+  void queryStaysLocalIfTheWrittenKeysDoNotFitInARequest() {
+    session.run(
+        "SET arrowraft_route = 'coprocessor'",
+        "CREATE TABLE names (name VARBINARY(2000) PRIMARY KEY)",
+        "BEGIN",
+        "INSERT INTO names SELECT concat(id, repeat('x', 1900)) FROM range(1100)");
+    assertThat(route("SELECT count(*) FROM names"))
+        .contains("local (the transaction has written too many");
+    assertThat(session.rows("SELECT count(*) FROM names")).containsExactly("1100");
   }
 
   @Test

@@ -12,12 +12,22 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs queries on all routes, and collects the differences. */
+/** Runs queries on several routes, and collects the differences. */
 final class RouteComparison {
   private static final int ROWS_SHOWN = 5;
 
   private final List<String> differences = new ArrayList<>();
+  private final List<Route> routes;
   private int nonEmpty;
+
+  RouteComparison() {
+    this(Route.values());
+  }
+
+  /** The last route supplies the expected rows. */
+  RouteComparison(Route... routes) {
+    this.routes = List.of(routes);
+  }
 
   /** Splits a table with an integer key, so that the stores return partial results. */
   static void split(TestSession session, String table, long... keys) {
@@ -33,7 +43,7 @@ final class RouteComparison {
   void compare(TestSession session, String sql, boolean ordered) {
     String context = session.session().state().dialect() + ": " + sql;
     Map<Route, List<String>> results = new EnumMap<>(Route.class);
-    for (Route route : Route.values()) {
+    for (Route route : routes) {
       session.run("SET arrowraft_route = '" + route.label() + "'");
       try {
         // Which of the two equal zeros is a minimum, or is sorted first, is undefined.
@@ -45,14 +55,20 @@ final class RouteComparison {
         return;
       }
     }
-    List<String> expected = results.get(Route.SPARK);
+    Route reference = routes.get(routes.size() - 1);
+    List<String> expected = results.get(reference);
     nonEmpty += expected.isEmpty() ? 0 : 1;
     results.forEach(
         (route, rows) -> {
           if (!rows.equals(expected)) {
             differences.add(
-                "%s\n  %s: %s\n  spark: %s"
-                    .formatted(context, route.label(), from(rows, expected), from(expected, rows)));
+                "%s\n  %s: %s\n  %s: %s"
+                    .formatted(
+                        context,
+                        route.label(),
+                        from(rows, expected),
+                        reference.label(),
+                        from(expected, rows)));
           }
         });
   }

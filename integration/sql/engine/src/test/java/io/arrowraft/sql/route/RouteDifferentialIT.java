@@ -10,6 +10,7 @@ import io.arrowraft.sql.text.Dialect;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,11 @@ class RouteDifferentialIT {
   @Test
   void generatedQueriesReturnTheSameRowsOnAllRoutes() {
     check(Long.getLong("routes.seed", 1), Integer.getInteger("routes.queries", 20));
+  }
+
+  @Test
+  void generatedQueriesSeeUncommittedRowsOnTheCoprocessorRoute() {
+    checkInTransaction(Long.getLong("routes.seed", 1), Integer.getInteger("routes.queries", 12));
   }
 
   /** Each query is the reduced form of a generated one that has failed. */
@@ -103,6 +109,7 @@ class RouteDifferentialIT {
   @MethodSource("seeds")
   void queriesOnOtherSchemasReturnTheSameRowsOnAllRoutes(long seed) {
     check(seed, 200);
+    checkInTransaction(seed, 200);
   }
 
   static LongStream seeds() {
@@ -146,6 +153,49 @@ class RouteDifferentialIT {
         }
       }
     }
+    assertSameRows(comparison, seed, count, tables);
+  }
+
+  /**
+   * Alternates writes and queries. A query that depends on key order or indexes follows each
+   * generated one.
+   */
+  private static void checkInTransaction(long seed, int count) {
+    Random random = new Random(seed);
+    List<GeneratedTables.Table> tables = GeneratedTables.create(random);
+    GeneratedQueries queries = new GeneratedQueries(random, tables);
+    GeneratedWrites writes = new GeneratedWrites(random, tables);
+    List<String> byKey =
+        List.of(
+            "SELECT * FROM %s ORDER BY id LIMIT 6",
+            "SELECT k, id FROM %s WHERE k > 0 ORDER BY k, id LIMIT 4 OFFSET 2",
+            "SELECT id FROM %s WHERE id > 1 ORDER BY id LIMIT 4 OFFSET 2",
+            "SELECT k, count(*) FROM %s GROUP BY k HAVING count(*) > 2 ORDER BY k",
+            "SELECT count(*), min(c0), max(k) FROM %s WHERE id IN (-11, 3, 4, 101)",
+            "SELECT id FROM %s WHERE c0 = 1 AND k = 1 ORDER BY id");
+    RouteComparison comparison = new RouteComparison(Route.COPROCESSOR, Route.LOCAL);
+    try (TestSession session = SqlFixture.session()) {
+      tables.forEach(table -> table.statements().forEach(sql -> session.run(forMysql(sql))));
+      RouteComparison.split(session, tables.get(0).name(), 2, 30);
+      session.run("BEGIN", "SAVEPOINT s");
+      for (int i = 0; i < count; i++) {
+        session.run("SET arrowraft_dialect = 'mysql'");
+        Stream.generate(writes::next).limit(3).forEach(sql -> session.run(forMysql(sql)));
+        GeneratedQueries.Query query = queries.next();
+        boolean mysql = i % 2 == 0 && isValid(session, forMysql(query.sql()));
+        session.run("SET arrowraft_dialect = '" + (mysql ? "mysql" : "spark") + "'");
+        comparison.compare(session, mysql ? forMysql(query.sql()) : query.sql(), query.ordered());
+        comparison.compare(
+            session,
+            byKey.get(i % byKey.size()).formatted(GeneratedTables.pick(random, tables).name()),
+            true);
+      }
+    }
+    assertSameRows(comparison, seed, count, tables);
+  }
+
+  private static void assertSameRows(
+      RouteComparison comparison, long seed, int count, List<GeneratedTables.Table> tables) {
     assertThat(comparison.differences())
         .withFailMessage(
             "Replay with -Droutes.seed=%d -Droutes.queries=%d%n%s%n%s",

@@ -9,26 +9,26 @@ import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;
 
 /**
- * A result that is computed again on Spark, which can spill to disk, if the server reaches its
- * memory limit before the first row.
+ * A result that is computed again on another route if the server reaches its memory limit before
+ * the first row.
  */
-final class SparkFallback implements RowStream {
+final class MemoryFallback implements RowStream {
   private RowStream rows;
 
-  /** Starts the query on Spark. Null once that is no longer possible. */
-  private Supplier<RowStream> onSpark;
+  /** Starts the query on the other route. Null once that is no longer possible. */
+  private Supplier<RowStream> fallback;
 
-  private SparkFallback(RowStream rows, Supplier<RowStream> onSpark) {
+  private MemoryFallback(RowStream rows, Supplier<RowStream> fallback) {
     this.rows = rows;
-    this.onSpark = onSpark;
+    this.fallback = fallback;
   }
 
-  static RowStream start(Supplier<RowStream> inServer, Supplier<RowStream> onSpark) {
+  static RowStream start(Supplier<RowStream> first, Supplier<RowStream> fallback) {
     try {
-      return new SparkFallback(inServer.get(), onSpark);
+      return new MemoryFallback(first.get(), fallback);
     } catch (SqlException failure) {
       rethrowUnlessOutOfMemory(failure);
-      return onSpark.get();
+      return fallback.get();
     }
   }
 
@@ -40,9 +40,9 @@ final class SparkFallback implements RowStream {
 
   @Override
   public InternalRow next() {
-    Supplier<RowStream> retry = onSpark;
+    Supplier<RowStream> retry = fallback;
     if (retry != null) {
-      onSpark = null;
+      fallback = null;
       try {
         return rows.next();
       } catch (SqlException failure) {
