@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.engine;
 
 import io.arrowraft.coprocessor.engine.cancellation.ExecutionCancelled;
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.join.JoinTable;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
@@ -18,7 +19,9 @@ import io.arrowraft.coprocessor.plan.ExecutionSummary;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.keys.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -96,13 +99,38 @@ public final class CoprocessorExecutor implements AutoCloseable {
       BufferAllocator parent,
       ExecutionLimits limits,
       MemoryAccount memory) {
+    return open(request, Map.of(), source, parent, limits, memory);
+  }
+
+  /**
+   * Like {@link #open(PlanRequest, RowSource, BufferAllocator, ExecutionLimits, MemoryAccount)},
+   * with hash tables that the caller has built.
+   *
+   * @param tables by the id of their build side. The executor builds the others in its own memory
+   */
+  public static CoprocessorExecutor open(
+      PlanRequest request,
+      Map<UUID, JoinTable> tables,
+      RowSource source,
+      BufferAllocator parent,
+      ExecutionLimits limits,
+      MemoryAccount memory) {
     long limit = Math.min(request.memoryLimitBytes(), limits.memoryBytesMax());
     MemoryBudget budget =
         new MemoryBudget(
             limit, limits.totalBytesMax(), memory, Pipeline.canEmitPartialResults(request.plan()));
     try {
       WorkMeter meter = new WorkMeter(source::isCancelled);
-      Pipeline pipeline = Pipeline.of(request, limits, budget, meter);
+      Pipeline pipeline =
+          Pipeline.of(
+              request,
+              side ->
+                  tables.containsKey(side.id())
+                      ? tables.get(side.id())
+                      : JoinTable.of(side, budget, meter),
+              limits,
+              budget,
+              meter);
       EncodedRowBatch raw = new EncodedRowBatch(budget);
       BufferAllocator child = parent.newChildAllocator("coprocessor", 0, Long.MAX_VALUE);
       return new CoprocessorExecutor(source, pipeline, child, budget, meter, raw);
@@ -176,7 +204,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
       emittingPartial = false;
       draining = 0;
       hasCapacity = false;
-      emittedMidFill = scan.hasPendingRows();
+      emittedMidFill = hasPendingRows();
       return emittedMidFill ? new ExecutionOutcome.Running() : new ExecutionOutcome.PartialResult();
     }
     return continuation
@@ -200,21 +228,28 @@ public final class CoprocessorExecutor implements AutoCloseable {
    * until the operators consume a batch.
    */
   private boolean ensureCapacity() {
-    if (emittedMidFill && !scan.hasPendingRows()) {
+    if (emittedMidFill && !hasPendingRows()) {
       return false;
     }
     hasCapacity = hasCapacity || operators.get(0).ensureCapacity();
     return hasCapacity;
   }
 
-  /** Processes at most one batch of input rows. */
+  private boolean hasPendingRows() {
+    return scan.hasPendingRows() || operators.get(0).hasPendingRows();
+  }
+
+  /** Processes at most one batch of input rows, or of the rows that a join derives from one. */
   private void fill() {
-    if (scan.hasPendingRows()) {
+    if (operators.get(0).hasPendingRows()) {
+      operators.get(0).resume();
+      hasCapacity = false;
+    } else if (scan.hasPendingRows()) {
       hasCapacity = !scan.pushBlock();
     } else {
       readFromSource();
     }
-    sourceEnded = lastFill && !scan.hasPendingRows();
+    sourceEnded = lastFill && !hasPendingRows();
     if (operators.get(0).satisfied()) {
       sourceEnded = true;
       continuation = Optional.empty();

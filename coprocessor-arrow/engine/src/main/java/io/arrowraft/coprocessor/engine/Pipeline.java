@@ -5,6 +5,8 @@ import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.join.HashJoinOperator;
+import io.arrowraft.coprocessor.engine.join.JoinTable;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.memory.RowFootprint;
@@ -15,6 +17,7 @@ import io.arrowraft.coprocessor.engine.operator.ProjectOperator;
 import io.arrowraft.coprocessor.engine.operator.TopNOperator;
 import io.arrowraft.coprocessor.engine.output.OutputOperator;
 import io.arrowraft.coprocessor.engine.scan.ScanOperator;
+import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The connected physical operators of a plan.
@@ -59,15 +63,13 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
   }
 
   static Pipeline of(
-      PlanRequest request, ExecutionLimits limits, MemoryBudget budget, WorkMeter meter) {
+      PlanRequest request,
+      Function<BuildSide, JoinTable> tables,
+      ExecutionLimits limits,
+      MemoryBudget budget,
+      WorkMeter meter) {
     PlanValidator.validate(request);
     Plan plan = request.plan();
-    List<List<DataType>> inputs = new ArrayList<>();
-    List<DataType> columns = plan.scan().types();
-    for (PlanStep step : plan.steps()) {
-      inputs.add(columns);
-      columns = step.columns(columns);
-    }
 
     ExpressionCompiler compiler = new ExpressionCompiler(request.ansi(), budget, meter);
     List<Expression> conditions = new ArrayList<>();
@@ -82,31 +84,54 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
 
     OutputOperator output =
         new OutputOperator(
-            columns,
+            plan.columns(),
             request.batchRowsMax(),
             limits.batchBytesMax(),
             request.acceptsDictionaries(),
             budget);
-    Deque<PhysicalOperator> operators = new ArrayDeque<>();
-    operators.addFirst(output);
-    for (int i = plan.steps().size() - 1; i >= above; i--) {
-      operators.addFirst(
-          operator(
-              plan.steps().subList(i, plan.steps().size()),
-              inputs.get(i),
-              operators.getFirst(),
-              compiler,
-              budget));
-    }
+    List<PhysicalOperator> operators =
+        operators(
+            plan.scan().types(),
+            plan.steps().subList(above, plan.steps().size()),
+            output,
+            tables,
+            compiler,
+            budget);
     ScanOperator scan =
         new ScanOperator(
             plan.scan(),
             ScanCondition.of(conditions, compiler),
             needed,
-            operators.getFirst(),
+            operators.get(0),
             RowFootprint.of(plan.scan(), plan.steps()),
             budget);
-    return new Pipeline(scan, List.copyOf(operators), output);
+    return new Pipeline(scan, operators, output);
+  }
+
+  /**
+   * Creates the operators of steps, and returns them in execution order, followed by {@code last}.
+   */
+  static List<PhysicalOperator> operators(
+      List<DataType> input,
+      List<PlanStep> steps,
+      PhysicalOperator last,
+      Function<BuildSide, JoinTable> tables,
+      ExpressionCompiler compiler,
+      MemoryBudget budget) {
+    List<List<DataType>> inputs = new ArrayList<>(List.of(input));
+    steps.forEach(step -> inputs.add(step.columns(inputs.get(inputs.size() - 1))));
+    Deque<PhysicalOperator> operators = new ArrayDeque<>(List.of(last));
+    for (int i = steps.size() - 1; i >= 0; i--) {
+      operators.addFirst(
+          operator(
+              steps.subList(i, steps.size()),
+              inputs.get(i),
+              operators.getFirst(),
+              tables,
+              compiler,
+              budget));
+    }
+    return List.copyOf(operators);
   }
 
   /** Creates the operator for the first of the remaining steps. */
@@ -114,6 +139,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       List<PlanStep> remaining,
       List<DataType> input,
       PhysicalOperator next,
+      Function<BuildSide, JoinTable> tables,
       ExpressionCompiler compiler,
       MemoryBudget budget) {
     PlanStep step = remaining.get(0);
@@ -132,6 +158,15 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
               .orElse(later);
       return new AggregateOperator(
           aggregation, compiler, budget, RowFootprint.of(step.columns(input), onGroups), next);
+    }
+    if (step instanceof PlanStep.HashJoin join) {
+      return new HashJoinOperator(
+          join,
+          input,
+          tables.apply(join.build()),
+          compiler,
+          RowFootprint.of(step.columns(input), later),
+          next);
     }
     if (step instanceof PlanStep.TopN topN) {
       return new TopNOperator(topN, input, compiler, budget, RowFootprint.of(input, later), next);
@@ -154,7 +189,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
             .forEach(each -> mark(each, needed));
         return needed;
       }
-      if (step instanceof PlanStep.TopN || step instanceof PlanStep.Selection) {
+      if (!(step instanceof PlanStep.Limit)) {
         break;
       }
     }

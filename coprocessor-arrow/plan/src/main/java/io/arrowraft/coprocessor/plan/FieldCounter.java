@@ -5,9 +5,11 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import io.arrowraft.coprocessor.plan.PlanException.Code;
+import io.arrowraft.coprocessor.plan.proto.BuildSide;
 import io.arrowraft.coprocessor.plan.proto.ColumnPath;
 import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
 import io.arrowraft.coprocessor.plan.proto.GroupFilter;
+import io.arrowraft.coprocessor.plan.proto.HashJoin;
 import io.arrowraft.coprocessor.plan.proto.Type;
 import io.arrowraft.coprocessor.plan.proto.VariantStep;
 import java.io.IOException;
@@ -34,6 +36,9 @@ final class FieldCounter {
   private static final Set<FieldDescriptor> EXPANDING =
       Set.of(
           GroupFilter.getDescriptor().findFieldByNumber(GroupFilter.KEY_PREFIX_FIELD_NUMBER),
+          HashJoin.getDescriptor().findFieldByNumber(HashJoin.PROBE_KEYS_FIELD_NUMBER),
+          HashJoin.getDescriptor().findFieldByNumber(HashJoin.OUTPUTS_FIELD_NUMBER),
+          BuildSide.getDescriptor().findFieldByNumber(BuildSide.KEYS_FIELD_NUMBER),
           VariantStep.getDescriptor().findFieldByNumber(VariantStep.PATH_FIELD_NUMBER),
           Type.getDescriptor().findFieldByNumber(Type.NESTED_SQL_FIELD_NUMBER),
           ColumnPath.getDescriptor().findFieldByNumber(ColumnPath.FIELD_IDS_FIELD_NUMBER));

@@ -1,9 +1,12 @@
 package io.arrowraft.coprocessor.plan;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A query plan that a store runs over one table. For example, {@code SELECT b FROM t WHERE a > 5}
@@ -36,6 +39,27 @@ public record Plan(TableScan scan, List<PlanStep> steps) {
       columns = step.columns(columns);
     }
     return columns;
+  }
+
+  /** Returns the build sides of the joins, in order. */
+  public List<BuildSide> buildSides() {
+    return steps.stream()
+        .filter(PlanStep.HashJoin.class::isInstance)
+        .map(step -> ((PlanStep.HashJoin) step).build())
+        .toList();
+  }
+
+  /** Returns a copy in which each build side has the rows that a function returns for it. */
+  public Plan withBuildRows(Function<BuildSide, Optional<Bytes>> rows) {
+    return new Plan(
+        scan,
+        steps.stream()
+            .map(
+                step ->
+                    step instanceof PlanStep.HashJoin join
+                        ? join.withBuild(join.build().withRows(rows.apply(join.build())))
+                        : step)
+            .toList());
   }
 
   /** Returns the name of result column {@code index} in the Arrow schema. */

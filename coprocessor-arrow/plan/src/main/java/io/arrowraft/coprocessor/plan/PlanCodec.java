@@ -108,6 +108,8 @@ public final class PlanCodec {
             .setDescending(key.descending())
             .setNullsFirst(key.nullsFirst());
       }
+    } else if (step instanceof PlanStep.HashJoin join) {
+      encoded.setHashJoin(JoinCodec.encode(join));
     } else if (step instanceof PlanStep.Limit limit) {
       encoded.getLimitBuilder().setCount(limit.count());
     }
@@ -255,6 +257,7 @@ public final class PlanCodec {
           new PlanStep.TopN(
               node.getTopN().getKeysList().stream().map(PlanCodec::decodeKey).toList(),
               node.getTopN().getCount());
+      case HASH_JOIN -> JoinCodec.decode(node.getHashJoin());
       case LIMIT -> new PlanStep.Limit(node.getLimit().getCount());
       case STEP_NOT_SET ->
           throw new PlanException(

@@ -42,7 +42,9 @@ public final class PlanPrinter {
     for (PlanStep step : plan.steps()) {
       lines.add(line(step, new Scope(names, showsLiterals)));
       columns = step.columns(columns);
-      if (step instanceof PlanStep.Projection || step instanceof PlanStep.PartialAggregation) {
+      if (step instanceof PlanStep.Projection
+          || step instanceof PlanStep.HashJoin
+          || step instanceof PlanStep.PartialAggregation) {
         names = IntStream.range(0, columns.size()).mapToObj(Plan::columnName).toList();
       }
     }
@@ -81,6 +83,13 @@ public final class PlanPrinter {
               ? ""
               : " by " + join(aggregation.groupBy(), names, ", "))
           + (calls.isEmpty() ? "" : ": " + calls);
+    }
+    if (step instanceof PlanStep.HashJoin join) {
+      return "HashJoin "
+          + join.type()
+          + " on "
+          + join.probeKeys().stream().map(names.columns()::get).toList()
+          + join.residual().map(condition -> " AND " + print(condition, names)).orElse("");
     }
     if (step instanceof PlanStep.TopN topN) {
       return "TopN "

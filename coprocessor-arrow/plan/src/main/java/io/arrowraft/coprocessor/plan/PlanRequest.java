@@ -43,6 +43,9 @@ public record PlanRequest(
    */
   public static final int QUERY_CANCELLED = 1000;
 
+  /** The {@code plan_error} of a request that omits build rows which the store does not have. */
+  public static final int BUILD_SIDE_MISSING = 1001;
+
   public static final int BATCH_ROWS_DEFAULT = 4096;
   public static final int BATCH_ROWS_LIMIT = 65_536;
   public static final long MEMORY_LIMIT_BYTES_DEFAULT = 128L << 20;

@@ -16,6 +16,11 @@ public sealed interface PlanStep {
     return input;
   }
 
+  /** Returns whether the step derives each output row from one input row, and keeps no state. */
+  default boolean isStreaming() {
+    return this instanceof Selection || this instanceof Projection || this instanceof HashJoin;
+  }
+
   /** Keeps the rows for which every condition is true (neither false nor NULL). */
   record Selection(List<Expression> conditions) implements PlanStep {
     public Selection {
@@ -32,6 +37,43 @@ public sealed interface PlanStep {
     @Override
     public List<DataType> columns(List<DataType> input) {
       return expressions.stream().map(Expression::type).toList();
+    }
+  }
+
+  /**
+   * Joins each input row, the probe row, with the rows of a build side. Two rows match if their
+   * keys are equal and not NULL, and the residual condition is true. Without keys, the residual
+   * condition is evaluated for all pairs. Only selections, projections and joins may precede a
+   * join.
+   *
+   * @param probeKeys the input columns to compare with the build side's keys, of the same types
+   * @param residual a condition over the input columns followed by the build side's columns
+   * @param outputs the indexes of the output columns, numbered as in the residual condition
+   */
+  record HashJoin(
+      JoinType type,
+      List<Integer> probeKeys,
+      BuildSide build,
+      Optional<Expression> residual,
+      List<Integer> outputs)
+      implements PlanStep {
+    public HashJoin {
+      probeKeys = List.copyOf(probeKeys);
+      outputs = List.copyOf(outputs);
+    }
+
+    public HashJoin withBuild(BuildSide other) {
+      return new HashJoin(type, probeKeys, other, residual, outputs);
+    }
+
+    /** Returns the types of the input columns followed by those of the build side. */
+    public List<DataType> pairColumns(List<DataType> input) {
+      return Stream.concat(input.stream(), build.types().stream()).toList();
+    }
+
+    @Override
+    public List<DataType> columns(List<DataType> input) {
+      return outputs.stream().map(pairColumns(input)::get).toList();
     }
   }
 

@@ -38,7 +38,12 @@ public final class PlanValidator {
     plan.scan().columns().forEach(validator::checkScanColumn);
     checkSources(plan.scan());
     List<DataType> columns = checkColumnCount(plan.scan().types());
+    boolean streaming = true;
     for (PlanStep step : plan.steps()) {
+      require(
+          streaming || !(step instanceof PlanStep.HashJoin),
+          "A join cannot follow an aggregation, a top-N or a limit");
+      streaming &= step.isStreaming();
       validator.check(step, columns);
       columns = checkColumnCount(step.columns(columns));
       if (step instanceof PlanStep.PartialAggregation aggregation
@@ -119,10 +124,45 @@ public final class PlanValidator {
         throw new PlanException(
             Code.INVALID, "An aggregation needs at least one group key or aggregate");
       }
+    } else if (step instanceof PlanStep.HashJoin join) {
+      checkJoin(join, input);
     } else if (step instanceof PlanStep.TopN topN) {
       checkTopN(topN, input);
     } else if (step instanceof PlanStep.Limit limit && limit.count() < 0) {
       throw new PlanException(Code.INVALID, "A limit must not be negative: " + limit.count());
+    }
+  }
+
+  private void checkJoin(PlanStep.HashJoin join, List<DataType> input) {
+    List<DataType> build = join.build().types();
+    List<DataType> pair = checkColumnCount(join.pairColumns(input));
+    require(build.stream().allMatch(DataType::isScalar), "A build side cannot have nested columns");
+    List<DataType> keys = typesAt(join.build().keys(), build, "build key");
+    List<DataType> probeKeys = typesAt(join.probeKeys(), input, "probe key");
+    require(
+        keys.equals(probeKeys), "The build keys and the probe keys of a join have different types");
+    typesAt(join.outputs(), join.type().returnsBuildColumns() ? pair : input, "join output");
+    require(
+        join.type() != JoinType.NULL_AWARE_ANTI || (keys.size() == 1 && join.residual().isEmpty()),
+        "A null-aware anti join must have one key and no residual condition");
+    check(new PlanStep.Selection(join.residual().stream().toList()), pair);
+  }
+
+  private static List<DataType> typesAt(
+      List<Integer> indexes, List<DataType> columns, String role) {
+    for (int index : indexes) {
+      if (index < 0 || index >= columns.size()) {
+        throw new PlanException(
+            Code.INVALID,
+            "The %s %d is out of range for %d columns".formatted(role, index, columns.size()));
+      }
+    }
+    return checkColumnCount(indexes.stream().map(columns::get).toList());
+  }
+
+  private static void require(boolean holds, String message) {
+    if (!holds) {
+      throw new PlanException(Code.INVALID, message);
     }
   }
 

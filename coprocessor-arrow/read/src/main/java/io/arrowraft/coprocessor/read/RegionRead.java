@@ -21,6 +21,7 @@ final class RegionRead implements AutoCloseable {
   private boolean deliveredUnconfirmed;
   private RegionStream stream;
   private boolean acceptsRedirect = true;
+  private boolean carriesBuildRows;
   private PassableLocks passed = PassableLocks.NONE;
 
   RegionRead(RegionRanges target) {
@@ -117,6 +118,18 @@ final class RegionRead implements AutoCloseable {
   RegionRead restartWithoutRedirect() {
     RegionRead again = restart();
     again.acceptsRedirect = false;
+    return again;
+  }
+
+  boolean carriesBuildRows() {
+    return carriesBuildRows;
+  }
+
+  /** Same as {@link #restart}, but the request includes the rows of the plan's build sides. */
+  RegionRead restartWithBuildRows() {
+    RegionRead again = restart();
+    again.acceptsRedirect = acceptsRedirect;
+    again.carriesBuildRows = true;
     return again;
   }
 

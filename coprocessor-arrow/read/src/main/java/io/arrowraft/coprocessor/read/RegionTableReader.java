@@ -1,6 +1,5 @@
 package io.arrowraft.coprocessor.read;
 
-import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ReadFailedException.Code;
 import io.arrowraft.coprocessor.read.grpc.BatchFrame;
@@ -48,6 +47,7 @@ final class RegionTableReader implements TableReader {
   private final WaitStrategy waiting;
   private final BatchDecoder decoder;
   private final CoprocessorSession session;
+  private final BuildSideSender buildSides;
 
   /** The remaining regions in delivery order. The first few have open streams. */
   private final ArrayDeque<RegionRead> regions = new ArrayDeque<>();
@@ -70,11 +70,13 @@ final class RegionTableReader implements TableReader {
       CoprocessorCalls calls,
       RpcMethod<Request, BatchFrame> method,
       ReadRequest read,
+      BuildSideSender buildSides,
       TimeSource time,
       WaitStrategy waiting,
       BufferAllocator allocator) {
     this.calls = calls;
     this.method = method;
+    this.buildSides = buildSides;
     this.limits = read.limits();
     this.streams = Math.min(limits.streamsFirst(), limits.streamsMax());
     this.time = time;
@@ -82,7 +84,7 @@ final class RegionTableReader implements TableReader {
     this.request =
         new CoprocessorRequest(
             PlanRequest.REQUEST_TYPE,
-            Bytes.wrap(PlanCodec.encode(read.plan())),
+            buildSides.plan(/* withRows= */ false),
             read.timestamp(),
             PassableLocks.NONE,
             read.routing(),
@@ -124,10 +126,14 @@ final class RegionTableReader implements TableReader {
     for (int i = 0; i < streams && upcoming.hasNext(); i++) {
       RegionRead region = upcoming.next();
       if (!region.isOpen()) {
+        buildSides.sendTo(region.target(), request);
         RegionStream stream = new RegionStream(this::onRedirect);
         region.opened(stream, request.passable());
         CoprocessorRequest sent =
             region.acceptsRedirect() ? request : request.withRouting(ReplicaRouting.LEADER);
+        if (region.carriesBuildRows()) {
+          sent = sent.withPlan(buildSides.plan(/* withRows= */ true));
+        }
         stream.start(
             calls.stream(method, region.target(), sent, limits.streamTimeout(), stream),
             limits.prefetchBatches());
@@ -221,6 +227,10 @@ final class RegionTableReader implements TableReader {
       interrupted(region, new Interruption.RegionFailed(envelope.getRegionError()));
     } else if (envelope.hasLocked()) {
       interrupted(region, new Interruption.Locked(List.of(envelope.getLocked())));
+    } else if (envelope.getPlanError() == PlanRequest.BUILD_SIDE_MISSING
+        && !region.carriesBuildRows()) {
+      counters.retried();
+      regions.addFirst(regions.remove().restartWithBuildRows());
     } else if (!envelope.getOtherError().isEmpty()) {
       throw ReadFailedException.planFailed(envelope.getOtherError(), envelope.getPlanError());
     } else {

@@ -6,6 +6,9 @@ import io.arrowraft.kv.coprocessor.CoprocessorCalls;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcMethod;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -18,6 +21,8 @@ public final class TableReaders {
   private final WaitStrategy waiting;
   private final BufferAllocator allocator;
   private final RpcMethod<Request, BatchFrame> method;
+  private final ConcurrentMap<BuildSideSender.Transfer, CompletableFuture<Void>> transfers =
+      new ConcurrentHashMap<>();
 
   /**
    * Creates a factory whose readers block while they wait.
@@ -47,6 +52,7 @@ public final class TableReaders {
 
   /** Starts a read. Blocks until the first regions are located. */
   public TableReader open(ReadRequest request) {
-    return new RegionTableReader(calls, method, request, time, waiting, allocator);
+    BuildSideSender buildSides = new BuildSideSender(calls, method, request, waiting, transfers);
+    return new RegionTableReader(calls, method, request, buildSides, time, waiting, allocator);
   }
 }

@@ -28,6 +28,10 @@ public record CoprocessorRequest(
     Objects.requireNonNull(passable, "passable");
   }
 
+  public CoprocessorRequest withPlan(Bytes other) {
+    return new CoprocessorRequest(type, other, readTimestamp, passable, routing, query);
+  }
+
   public CoprocessorRequest withRouting(ReplicaRouting other) {
     return new CoprocessorRequest(type, plan, readTimestamp, passable, other, query);
   }

@@ -58,7 +58,7 @@ final class ColumnarPlans {
             && aggregation.aggregates().stream()
                 .allMatch(call -> COMMUTATIVE.contains(call.function()));
       }
-      if (!(step instanceof PlanStep.Selection || step instanceof PlanStep.Projection)) {
+      if (!step.isStreaming()) {
         return step instanceof PlanStep.TopN;
       }
     }

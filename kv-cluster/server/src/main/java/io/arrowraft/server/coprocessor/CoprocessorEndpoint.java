@@ -127,6 +127,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
   private final BufferAllocator allocator;
   private final ScanBuffers buffers;
   private final PlanScheduler scheduler;
+  private final JoinTables joinTables;
   private final AtomicInteger open = new AtomicInteger();
 
   public CoprocessorEndpoint(Wiring wiring, QueryRegistry queries, CoprocessorConfig config) {
@@ -138,6 +139,7 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     this.scheduler =
         new PlanScheduler(
             wiring.workers(), config.threads(), wiring.time(), wiring.flow()::finishedWrites);
+    this.joinTables = new JoinTables(wiring.flow().memory(), wiring.timers());
     wiring.counters().watchOpenPlans(open);
   }
 
@@ -347,12 +349,14 @@ public final class CoprocessorEndpoint implements AutoCloseable {
     ExecutionLimits limits =
         new ExecutionLimits(config.requestMemoryBytesMax(), config.batchBytesMax())
             .within(wiring.flow().memory().bytesMax());
-    return new EnginePlanCursor(job.plan(), job.ranges(), source, allocator, limits, job.memory());
+    return new EnginePlanCursor(
+        job.plan(), job.ranges(), source, allocator, limits, job.memory(), joinTables.new Lease());
   }
 
   /** Frees the resources shared by plans. Call after the last plan has finished. */
   @Override
   public void close() {
+    joinTables.close();
     try {
       allocator.close();
     } catch (IllegalStateException leaked) {

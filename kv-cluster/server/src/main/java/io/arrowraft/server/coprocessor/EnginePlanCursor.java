@@ -5,10 +5,12 @@ import io.arrowraft.coprocessor.engine.CoprocessorExecutor;
 import io.arrowraft.coprocessor.engine.ExecutionLimits;
 import io.arrowraft.coprocessor.engine.ExecutionOutcome;
 import io.arrowraft.coprocessor.engine.cancellation.ExecutionCancelled;
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.output.EncodedBatch;
 import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.keys.Bytes;
@@ -41,6 +43,7 @@ final class EnginePlanCursor implements PlanCursor {
   private final BufferAllocator allocator;
   private final ExecutionLimits limits;
   private final PlanMemory memory;
+  private final JoinTables.Lease joins;
   private final boolean descending;
   private long sentBytes;
   private CoprocessorExecutor executor;
@@ -57,7 +60,9 @@ final class EnginePlanCursor implements PlanCursor {
       MvccRowSource source,
       BufferAllocator allocator,
       ExecutionLimits limits,
-      PlanMemory memory) {
+      PlanMemory memory,
+      JoinTables.Lease joins) {
+    this.joins = joins;
     this.plan = plan;
     this.ranges = ranges;
     this.source = source;
@@ -72,22 +77,23 @@ final class EnginePlanCursor implements PlanCursor {
    * one table row and that the scan is in ascending key order.
    */
   static boolean canRunInSegments(Plan plan) {
-    return !plan.scan().descending()
-        && plan.steps().stream()
-            .allMatch(
-                step -> step instanceof PlanStep.Selection || step instanceof PlanStep.Projection);
+    return !plan.scan().descending() && plan.steps().stream().allMatch(PlanStep::isStreaming);
   }
 
   @Override
   public StepResult next() {
     try {
       if (executor == null) {
-        executor = CoprocessorExecutor.open(plan, source, allocator, limits, memory);
+        var tables =
+            joins.tablesOf(plan.plan(), limits.totalBytesMax(), new WorkMeter(source::isCancelled));
+        executor = CoprocessorExecutor.open(plan, tables, source, allocator, limits, memory);
       }
       Optional<EncodedBatch> batch = executor.next(FILLS_PER_PIECE);
       return batch.isPresent() ? piece(batch.get()) : ended(executor.outcome());
     } catch (MemoryLimitExceeded exceeded) {
       throw new PlanRejectedException("MEMORY_LIMIT_EXCEEDED: " + exceeded.getMessage());
+    } catch (PlanException invalid) {
+      throw new PlanRejectedException(invalid.code() + ": " + invalid.getMessage());
     } catch (ExecutionCancelled cancelled) {
       throw new ReadCancelledException();
     } catch (EvaluationException failed) {
@@ -172,6 +178,7 @@ final class EnginePlanCursor implements PlanCursor {
   @Override
   public void close() {
     closeExecutor();
+    joins.close();
     source.close();
   }
 }

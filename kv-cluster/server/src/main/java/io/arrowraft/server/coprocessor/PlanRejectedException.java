@@ -1,6 +1,7 @@
 package io.arrowraft.server.coprocessor;
 
 import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.proto.coprocessor.Response;
 
 /** Thrown when a plan cannot be executed as requested. */
@@ -25,6 +26,12 @@ public final class PlanRejectedException extends RuntimeException {
   private PlanRejectedException(String message, int planError) {
     super(message, null, false, false);
     this.planError = planError;
+  }
+
+  static PlanRejectedException buildSideMissing() {
+    return new PlanRejectedException(
+        "The store does not have a build side of the plan. Send the plan with its rows.",
+        PlanRequest.BUILD_SIDE_MISSING);
   }
 
   /** Returns the error response for the client. */

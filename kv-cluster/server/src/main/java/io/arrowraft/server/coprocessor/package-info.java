@@ -29,6 +29,9 @@
  *       for a row, {@code plan_error} holds the number of the {@link
  *       io.arrowraft.coprocessor.plan.EvaluationError}; the message is not meant to be parsed. For
  *       a cancelled query, it is {@code PlanRequest.QUERY_CANCELLED}.
+ *   <li>A plan may omit the rows of a join's build side if an earlier request has sent them to the
+ *       same store. If the store no longer has them, {@code plan_error} is {@code
+ *       PlanRequest.BUILD_SIDE_MISSING}, and the client repeats the request with the rows.
  *   <li>The unary {@code Coprocessor} RPC returns the same content merged into one response, with
  *       the batches concatenated in {@code data}.
  * </ul>

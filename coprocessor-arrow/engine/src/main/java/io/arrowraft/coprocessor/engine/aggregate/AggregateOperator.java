@@ -9,9 +9,11 @@ import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import java.util.ArrayList;
@@ -64,6 +66,7 @@ public final class AggregateOperator extends PhysicalOperator {
   private long keyStringBytes;
   private int drainedGroup;
   private int drainedPart;
+  private boolean isFinal;
 
   public AggregateOperator(
       PlanStep.PartialAggregation node,
@@ -106,6 +109,15 @@ public final class AggregateOperator extends PhysicalOperator {
             .orElse(null);
     begin();
     memory.fixBaseline();
+  }
+
+  /**
+   * Makes the operator emit each group as one row, and fail if a sum overflows its type. The caller
+   * must drain it only once, after the last input.
+   */
+  public AggregateOperator asFinal() {
+    isFinal = true;
+    return this;
   }
 
   /** Resets the operator to an empty state. */
@@ -241,6 +253,9 @@ public final class AggregateOperator extends PhysicalOperator {
     while (row < rowsMax && drainedGroup < groups() && hasCapacityAfter(row)) {
       emit(drainedGroup, drainedPart, row);
       int parts = parts(drainedGroup);
+      if (isFinal && parts > 1) {
+        throw new EvaluationException(EvaluationError.ARITHMETIC_OVERFLOW);
+      }
       if (groupFilter != null) {
         groupFilter.classify(row, table, drainedGroup, parts);
       }

@@ -130,7 +130,9 @@ final class SumAccumulator extends Accumulator {
     if (overflowSums[group] != null || high[group] != low[group] >> 63) {
       return total(group).abs().compareTo(limit) <= 0;
     }
-    return longLimit == 0 || (low[group] <= longLimit && low[group] >= -longLimit);
+    return longLimit == 0
+        || longLimit == Long.MAX_VALUE
+        || (low[group] <= longLimit && low[group] >= -longLimit);
   }
 
   @Override

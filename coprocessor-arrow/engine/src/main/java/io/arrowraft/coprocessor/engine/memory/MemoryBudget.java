@@ -132,6 +132,10 @@ public final class MemoryBudget extends HeapAllocator {
     }
   }
 
+  public long reservedBytes() {
+    return working + stateBytes;
+  }
+
   /** Releases all reserved memory. */
   public void close() {
     account.shrink(working + stateBytes);

@@ -25,6 +25,12 @@ public final class MemoryLimitExceeded extends RuntimeException {
             .formatted(needed, limit));
   }
 
+  /** Creates the exception for more buffered rows than an array can index. */
+  public static MemoryLimitExceeded ofRows(int limit) {
+    return new MemoryLimitExceeded(
+        "A join or sort cannot buffer more than " + limit + " rows. Process fewer rows.");
+  }
+
   /** Creates the exception for a result row that does not fit in a response. */
   public static MemoryLimitExceeded ofResult(long bytes, long limit) {
     return new MemoryLimitExceeded(

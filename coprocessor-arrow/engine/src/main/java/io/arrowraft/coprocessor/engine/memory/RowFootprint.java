@@ -150,6 +150,10 @@ public final class RowFootprint {
         for (int i = 0; i < projection.expressions().size(); i++) {
           add(projection.expressions().get(i), later.getOrDefault(i, 0.0), copies);
         }
+      } else if (step instanceof PlanStep.HashJoin join) {
+        // The join limits its own batches by the size of the build side's strings.
+        later.forEach(
+            (output, count) -> copies.merge(join.outputs().get(output), count, Double::sum));
       } else {
         copies.putAll(later);
       }

@@ -4,9 +4,7 @@ import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.Filters;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
-import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.table.DataType;
-import java.util.Arrays;
 import java.util.List;
 
 /** Filter operator for a selection that does not directly follow the scan. */
@@ -23,8 +21,7 @@ public final class FilterOperator extends PhysicalOperator {
     super(next);
     this.conditions = conditions;
     kept = memory.ints(RowBatch.ROWS_MAX);
-    survivors = new RowBatch(types.size());
-    Arrays.setAll(survivors.columns, c -> Vector.of(types.get(c), memory));
+    survivors = RowBatch.of(types, memory);
   }
 
   @Override

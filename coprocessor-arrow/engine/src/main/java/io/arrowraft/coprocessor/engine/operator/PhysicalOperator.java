@@ -39,6 +39,22 @@ public abstract class PhysicalOperator {
     return false;
   }
 
+  /**
+   * Returns whether this or a downstream operator has more output for its last input batch. That
+   * batch must stay unchanged, and no input may be pushed, until {@link #resume} has emitted it
+   * all.
+   */
+  public boolean hasPendingRows() {
+    return next != null && next.hasPendingRows();
+  }
+
+  /**
+   * Lets the last operator that {@link #hasPendingRows has pending rows} push at most one batch.
+   */
+  public void resume() {
+    next.resume();
+  }
+
   /** Returns whether this operator needs no further input. */
   public boolean satisfied() {
     return next != null && next.satisfied();

@@ -68,8 +68,7 @@ public final class TopNOperator extends PhysicalOperator {
     batchKeys = new Vector[keys.size()];
     threshold = new Vector[keys.size()];
     Arrays.setAll(threshold, k -> Vector.of(keys.get(k).expression().type(), budget));
-    result = new RowBatch(types.size());
-    Arrays.setAll(result.columns, c -> Vector.of(types.get(c), budget));
+    result = RowBatch.of(types, budget);
     memory = budget.new StateAllocator();
     rows = new Vector[types.size()];
     keyRows = new Vector[keys.size()];

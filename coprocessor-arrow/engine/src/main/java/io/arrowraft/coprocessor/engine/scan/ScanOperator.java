@@ -8,7 +8,6 @@ import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.source.EncodedRowBatch;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
-import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.TableScan;
 import java.util.Arrays;
 import java.util.List;
@@ -69,8 +68,7 @@ public final class ScanOperator {
     descending = scan.descending();
     conditions = Stream.concat(selection.stream(), next.dynamicFilter().stream()).toList();
     laterColumns = IntStream.range(0, width).filter(i -> neededLater[i]).toArray();
-    batch = new RowBatch(width);
-    Arrays.setAll(batch.columns, i -> Vector.of(scan.columns().get(i).type(), budget));
+    batch = RowBatch.of(scan.types(), budget);
     isRead = budget.resize(new boolean[0], width);
     passedByAll = budget.resize(new boolean[0], conditions.size());
     lastReader = budget.ints(width);

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.engine.vector;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.plan.KeyHash;
 import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
 
@@ -224,6 +225,14 @@ public final class BytesVector extends Vector {
   @Override
   void gatherValues(Vector source, int[] positions, int count) {
     BytesVector that = (BytesVector) source;
+    if (that.dictionary != null) {
+      useDictionary(that.dictionary);
+      for (int i = 0; i < count; i++) {
+        codes[i] = that.codes[positions[i]];
+      }
+      resolve(count);
+      return;
+    }
     data = that.data;
     for (int i = 0; i < count; i++) {
       starts[i] = that.starts[positions[i]];
@@ -237,10 +246,8 @@ public final class BytesVector extends Vector {
       for (int i = 0; i < count; i++) {
         codes[i] = codes[positions[i]];
       }
-      resolved = false;
-      return;
     }
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; resolved && i < count; i++) {
       starts[i] = starts[positions[i]];
       lengths[i] = lengths[positions[i]];
     }
@@ -280,6 +287,11 @@ public final class BytesVector extends Vector {
       }
     }
     return true;
+  }
+
+  @Override
+  public long hashAt(int row) {
+    return KeyHash.of(data, starts[row], lengths[row]);
   }
 
   @Override

@@ -67,6 +67,11 @@ public final class DoubleVector extends Vector {
   }
 
   @Override
+  public long hashAt(int row) {
+    return keyBits(values[row]);
+  }
+
+  @Override
   public int bytesPerRow() {
     return 1 + Double.BYTES;
   }

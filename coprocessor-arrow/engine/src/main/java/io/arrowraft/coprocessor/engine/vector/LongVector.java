@@ -167,6 +167,11 @@ public final class LongVector extends Vector {
   }
 
   @Override
+  public long hashAt(int row) {
+    return values[row];
+  }
+
+  @Override
   public int bytesPerRow() {
     return 1 + Long.BYTES * (wide ? 2 : 1);
   }

@@ -202,6 +202,11 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
   public abstract int compareValue(int row, Vector other, int otherRow);
 
   /**
+   * Returns bits that are equal for equal values. They are not mixed well enough to index a table.
+   */
+  public abstract long hashAt(int row);
+
+  /**
    * Returns the maximum cost of {@link #compareValue} for a row, in {@code WorkMeter} steps
    * (roughly, bytes compared).
    */

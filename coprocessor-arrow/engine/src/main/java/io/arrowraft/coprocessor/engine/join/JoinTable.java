@@ -1,0 +1,173 @@
+package io.arrowraft.coprocessor.engine.join;
+
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.vector.BufferedRows;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.BuildSide;
+import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.coprocessor.plan.PlanException;
+import io.arrowraft.keys.Bytes;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The hash table of a build side. A slot holds the first row with one key, and the rows with the
+ * same key form a chain, so duplicates cost no comparisons. A single integer key with a small range
+ * indexes the slots directly, without hashing. Immutable.
+ */
+public final class JoinTable {
+  /** Ends a chain of rows. */
+  static final int NONE = -1;
+
+  private static final int DIRECT_SLOTS_MIN = 1 << 12;
+  private static final int DIRECT_SLOTS_PER_ROW = 8;
+
+  private final BufferedRows rows;
+  private final Vector[] keys;
+
+  /** The first row of each key, plus one; 0 if the slot is free. */
+  private final int[] slots;
+
+  /** For each row, the next one with the same key. */
+  final int[] next;
+
+  /** Whether the slot of a key is {@code key - min}. The last slot then stays free. */
+  private final boolean direct;
+
+  private final long min;
+  private final long longestRowBytes;
+
+  /**
+   * Indexes rows, and may change how their strings are encoded.
+   *
+   * @param keyColumns the indexes of the key columns
+   */
+  public JoinTable(
+      BufferedRows rows, List<Integer> keyColumns, HeapAllocator memory, WorkMeter meter) {
+    rows.useDictionaries(meter);
+    this.rows = rows;
+    int count = rows.count();
+    keys = keyColumns.stream().map(rows::column).toArray(Vector[]::new);
+    long low = Long.MAX_VALUE;
+    long high = Long.MIN_VALUE;
+    if (keys.length == 1 && keys[0] instanceof LongVector numbers && !numbers.wide) {
+      for (int row = 0; row < count; row++) {
+        if (!numbers.isNull(row)) {
+          low = Math.min(low, numbers.values[row]);
+          high = Math.max(high, numbers.values[row]);
+        }
+      }
+    }
+    long directMax = Math.min(1 << 30, DIRECT_SLOTS_MIN + (long) DIRECT_SLOTS_PER_ROW * count);
+    direct = low <= high && Long.compareUnsigned(high - low, directMax) < 0;
+    min = low;
+    slots =
+        memory.ints(
+            direct ? (int) (high - low) + 2 : Integer.highestOneBit(Math.max(1, count - 1)) * 4);
+    next = memory.ints(count);
+    for (int row = count - 1; row >= 0; row--) {
+      if (!hasNull(keys, row)) {
+        int slot = slotOf(keys, row, meter);
+        next[row] = slots[slot] - 1;
+        slots[slot] = row + 1;
+      }
+    }
+    longestRowBytes =
+        IntStream.range(0, rows.width()).mapToLong(c -> longestBytes(rows.column(c), count)).sum();
+  }
+
+  /**
+   * Builds the table of a build side that contains its rows.
+   *
+   * @throws PlanException if the rows are malformed
+   */
+  public static JoinTable of(BuildSide side, HeapAllocator memory, WorkMeter meter) {
+    Bytes rows =
+        side.rows()
+            .orElseThrow(
+                () -> new PlanException(PlanException.Code.INVALID, "A build side has no rows"));
+    return new JoinTable(
+        BuildRowsCodec.decode(rows, side.types(), memory, meter), side.keys(), memory, meter);
+  }
+
+  BufferedRows rows() {
+    return rows;
+  }
+
+  /** Returns an upper bound on the string bytes of one row. */
+  long longestRowBytes() {
+    return longestRowBytes;
+  }
+
+  /** Returns the length of the longest string in a vector, or 0 for other types. */
+  static int longestBytes(Vector vector, int count) {
+    int longest = 0;
+    if (vector instanceof BytesVector text) {
+      for (int row = 0; row < count; row++) {
+        longest = Math.max(longest, text.lengths[row]);
+      }
+    }
+    return longest;
+  }
+
+  /** Writes, for each probe row, the first build row with the same key, or {@link #NONE}. */
+  void find(Vector[] probe, int count, int[] first, WorkMeter meter) {
+    if (direct && probe[0] instanceof LongVector numbers && !numbers.wide && !numbers.hasNulls) {
+      for (int row = 0; row < count; row++) {
+        first[row] = slots[directSlotOf(numbers.values[row])] - 1;
+      }
+      return;
+    }
+    for (int row = 0; row < count; row++) {
+      first[row] = hasNull(probe, row) ? NONE : slots[slotOf(probe, row, meter)] - 1;
+    }
+  }
+
+  private int directSlotOf(long key) {
+    long offset = key - min;
+    return offset >= 0 && offset < slots.length ? (int) offset : slots.length - 1;
+  }
+
+  /** Returns the slot that has a row's key, or else a free one. */
+  private int slotOf(Vector[] values, int row, WorkMeter meter) {
+    if (direct) {
+      LongVector numbers = (LongVector) values[0];
+      long key = numbers.values[row];
+      return numbers.highAt(row) == key >> 63 ? directSlotOf(key) : slots.length - 1;
+    }
+    long hash = 0;
+    long steps = 1;
+    for (Vector column : values) {
+      hash = KeyHash.of(hash ^ column.hashAt(row));
+      steps += column.stepsToCompare(row);
+    }
+    int mask = slots.length - 1;
+    for (int slot = (int) hash & mask; ; slot = (slot + 1) & mask) {
+      meter.charge(steps); // Crafted keys can all collide.
+      if (slots[slot] == 0 || hasKey(slots[slot] - 1, values, row)) {
+        return slot;
+      }
+    }
+  }
+
+  private boolean hasKey(int buildRow, Vector[] values, int row) {
+    for (int k = 0; k < keys.length; k++) {
+      if (keys[k].compareValue(buildRow, values[k], row) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean hasNull(Vector[] values, int row) {
+    for (Vector column : values) {
+      if (column.isNull(row)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,103 @@
+package io.arrowraft.coprocessor.engine.vector;
+
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
+import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.table.DataType;
+import java.util.List;
+
+/**
+ * Any number of rows, as one vector per column. One thread at a time may add rows. After that, any
+ * number of threads may read them.
+ */
+public final class BufferedRows {
+  private static final int ROWS_MAX = 1 << 29;
+
+  private final Vector[] columns;
+  private final HeapAllocator memory;
+  private int count;
+
+  public BufferedRows(List<DataType> types, HeapAllocator memory) {
+    this(RowBatch.of(types, memory).columns, 0, memory);
+  }
+
+  /** Wraps vectors that contain {@code count} rows. */
+  public BufferedRows(Vector[] columns, int count, HeapAllocator memory) {
+    this.columns = columns;
+    this.count = count;
+    this.memory = memory;
+  }
+
+  public int count() {
+    return count;
+  }
+
+  public int width() {
+    return columns.length;
+  }
+
+  public Vector column(int index) {
+    return columns[index];
+  }
+
+  /** Copies the rows of a batch. */
+  public void append(RowBatch batch) {
+    if (count + batch.count > ROWS_MAX) {
+      throw MemoryLimitExceeded.ofRows(ROWS_MAX);
+    }
+    for (int c = 0; c < columns.length; c++) {
+      Vector source = batch.resolved(c);
+      Vector target = columns[c];
+      target.reserve(count + batch.count);
+      for (int row = 0; row < batch.count; row++) {
+        target.copyRow(count + row, source, row);
+      }
+    }
+    count += batch.count;
+  }
+
+  /**
+   * Encodes each string column that has few distinct values with a dictionary. Ends the appending.
+   */
+  public void useDictionaries(WorkMeter meter) {
+    for (Vector column : columns) {
+      if (column instanceof BytesVector text && text.dictionary == null && count > 0) {
+        useDictionary(text, meter);
+      }
+    }
+  }
+
+  private void useDictionary(BytesVector text, WorkMeter meter) {
+    BytesVector entries = new BytesVector(text.type, memory);
+    int[] slots = memory.ints(2 * RowBatch.ROWS_MAX); // each holds a code plus one
+    long[] codes = memory.longs(text.starts.length);
+    int size = 0;
+    int row = 0;
+    for (; row < count && size < RowBatch.ROWS_MAX; row++) {
+      int slot = (int) KeyHash.of(text.hashAt(row)) & (slots.length - 1);
+      meter.charge(text.stepsToCompare(row));
+      while (slots[slot] != 0
+          && (entries.isNull(slots[slot] - 1) != text.isNull(row)
+              || entries.compareValue(slots[slot] - 1, text, row) != 0)) {
+        meter.charge(text.stepsToCompare(row));
+        slot = (slot + 1) & (slots.length - 1);
+      }
+      if (slots[slot] == 0) {
+        entries.reserve(size + 1);
+        entries.copyRow(size, text, row);
+        slots[slot] = ++size;
+      }
+      codes[row] = slots[slot] - 1;
+    }
+    memory.release((long) Integer.BYTES * slots.length);
+    if (row < count) {
+      memory.release((long) Long.BYTES * codes.length);
+      entries.free();
+      return;
+    }
+    text.codes = codes;
+    text.useDictionary(new Dictionary(entries, size));
+    text.resolve(count);
+  }
+}
