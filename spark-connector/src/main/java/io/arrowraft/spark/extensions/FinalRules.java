@@ -11,6 +11,8 @@ import io.arrowraft.spark.extensions.optimizer.JoinKeysRule;
 import io.arrowraft.spark.extensions.optimizer.NestedPruningRule;
 import io.arrowraft.spark.extensions.optimizer.PushDownRule;
 import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
+import io.arrowraft.spark.extensions.optimizer.join.PushedJoinExec;
+import io.arrowraft.spark.extensions.optimizer.join.StoreJoinRule;
 import io.arrowraft.spark.extensions.workarounds.FieldLengthsRule;
 import io.arrowraft.spark.extensions.workarounds.RecursionRule;
 import io.arrowraft.spark.extensions.workarounds.ShowViewsRule;
@@ -62,6 +64,8 @@ public final class FinalRules {
       add(methods, new PushDownRule());
       add(methods, new VariantExtractionRule());
       add(methods, new ChunkHeaderAggregateRule());
+      add(methods, new StoreJoinRule());
+      add(methods, new PushedJoinExec.Strategy());
       add(methods, new JoinKeysRule());
       add(methods, new RecursionRule());
       add(methods, new AlignedRangesRule());

@@ -88,6 +88,24 @@ public enum ConnectorOption {
       atLeast(0),
       10_000,
       "Minimum number of rows in a scan for it to be filtered by join keys."),
+  PUSH_JOINS(
+      "pushdown.joins",
+      Group.READ,
+      FLAG,
+      true,
+      "Whether the stores join a large table with small ones, and aggregate the result."),
+  JOINS_ROWS_MIN(
+      "pushdown.joins.rows.min",
+      Group.READ,
+      atLeast(0),
+      100_000,
+      "Minimum number of rows in the largest table of a join for the join to be pushed down."),
+  JOINS_ROWS_MAX(
+      "pushdown.joins.rows.max",
+      Group.READ,
+      atLeast(1),
+      1_000_000,
+      "Maximum estimated number of rows that the driver reads for a pushed join. If it reads twice as many, Spark runs the join instead."),
   HEADERS_ROWS_MIN(
       "columnar.headers.rows.min",
       Group.READ,

@@ -26,6 +26,9 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param pushSample whether stores sample rows
  * @param pushJoinKeys whether stores filter one side of a join by the keys of the other
  * @param joinKeysRowsMin minimum row count of a scan for it to get a join key filter
+ * @param pushJoins whether stores join tables
+ * @param joinsRowsMin minimum row count of a join's largest table for the join to be pushed down
+ * @param joinsRowsMax maximum estimated number of rows that the driver reads for a pushed join
  * @param headersRowsMin minimum row count of a table for the planner to compute count, min and max
  *     from chunk headers
  * @param floatingSum whether stores may sum floating-point numbers, in which case rounding depends
@@ -49,6 +52,9 @@ public record TikvReadOptions(
     boolean pushSample,
     boolean pushJoinKeys,
     long joinKeysRowsMin,
+    boolean pushJoins,
+    long joinsRowsMin,
+    long joinsRowsMax,
     long headersRowsMin,
     boolean floatingSum,
     boolean columnar,
@@ -104,6 +110,9 @@ public record TikvReadOptions(
         ConnectorOption.PUSH_SAMPLE.flag(options),
         ConnectorOption.PUSH_JOIN_KEYS.flag(options),
         ConnectorOption.JOIN_KEYS_ROWS_MIN.number(options),
+        ConnectorOption.PUSH_JOINS.flag(options),
+        ConnectorOption.JOINS_ROWS_MIN.number(options),
+        ConnectorOption.JOINS_ROWS_MAX.number(options),
         ConnectorOption.HEADERS_ROWS_MIN.number(options),
         ConnectorOption.FLOATING_SUM.flag(options),
         ConnectorOption.COLUMNAR.flag(options),

@@ -7,6 +7,7 @@ import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.coprocessor.plan.PlanPrinter;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.KeyRange;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.types.StructField;
@@ -56,6 +58,8 @@ import org.slf4j.LoggerFactory;
  * @param offset if present, a single task reads in key order and returns exactly the rows from this
  *     offset up to the limit
  * @param joinKeys empty until the query runs
+ * @param steps the steps of a pipeline that follow the scan in the stores; empty until the query
+ *     runs. Their build sides have no rows, and {@link #readSchema} does not reflect them
  * @param onlyIfCheap whether stores reject the scan unless they have column chunks
  */
 @RecordBuilder
@@ -73,6 +77,7 @@ record ScanSpec(
     OptionalInt offset,
     Optional<TikvSample> sample,
     List<JoinKeys> joinKeys,
+    List<PlanStep> steps,
     boolean onlyIfCheap,
     TikvReadOptions options,
     PlanningSession session)
@@ -101,6 +106,7 @@ record ScanSpec(
         OptionalInt.empty(),
         OptionalInt.empty(),
         Optional.empty(),
+        List.of(),
         List.of(),
         false,
         options,
@@ -180,8 +186,13 @@ record ScanSpec(
 
   /** Returns whether the stores accept the plan, and logs the reason if not. */
   boolean isRunnable() {
+    return isRunnable(UnaryOperator.identity());
+  }
+
+  /** Like {@link #isRunnable()}, for a request that is completed before it is sent. */
+  boolean isRunnable(UnaryOperator<PlanRequest> completion) {
     try {
-      PlanCodec.encode(request());
+      PlanCodec.encode(completion.apply(request()));
       return true;
     } catch (PlanException rejected) {
       LOG.info(
@@ -233,6 +244,9 @@ record ScanSpec(
                 conditions(),
                 offset.isPresent() ? TikvOrder.NONE : order,
                 limit);
+    for (PlanStep step : steps) {
+      plan = plan.then(step);
+    }
     return PlanRequest.of(plan)
         .withBatchRowsMax(options.batchRows())
         .withSessionTimeZone(session.timeZone())

@@ -82,7 +82,10 @@ final class TaskSizes {
         Math.max(1, read)
             / (SparkTypes.schema(spec.schema()).defaultSize() + RangeSize.ROW_OVERHEAD_BYTES);
     boolean sendsLittle =
-        spec.aggregates().isPresent() || spec.limit().isPresent() || !spec.joinKeys().isEmpty();
+        spec.aggregates().isPresent()
+            || spec.limit().isPresent()
+            || !spec.joinKeys().isEmpty()
+            || !spec.steps().isEmpty();
     return sendsLittle ? part / COMPRESSION_RATIO : part;
   }
 }

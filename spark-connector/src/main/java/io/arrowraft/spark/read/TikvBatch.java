@@ -16,6 +16,7 @@ import io.arrowraft.spark.read.access.AccessPlanner;
 import io.arrowraft.spark.read.access.FilteredRows;
 import io.arrowraft.spark.read.access.RegionLookups;
 import io.arrowraft.spark.read.access.ScanEstimates;
+import io.arrowraft.spark.read.columnar.BatchSource;
 import io.arrowraft.spark.read.columnar.ReadTask;
 import io.arrowraft.spark.shared.pushdown.JoinKeys;
 import io.arrowraft.spark.shared.pushdown.TikvSample;
@@ -93,7 +94,7 @@ final class TikvBatch implements Batch {
     return TikvStatistics.rowsSent(spec, filteredRows(), plan().regions(), unknownValues);
   }
 
-  private FilteredRows filteredRows() {
+  FilteredRows filteredRows() {
     return estimates.filtered(path, spec.sample().map(TikvSample::fraction).orElse(1.0));
   }
 
@@ -126,6 +127,17 @@ final class TikvBatch implements Batch {
             ? other
             : other.withOptions(other.options().withIndex(IndexChoice.NONE)),
         timestamp);
+  }
+
+  /** Like {@link #with}, for a consumer that accepts rows in any order. */
+  TikvBatch unordered(ScanSpec other) {
+    return new TikvBatch(lookups, other, timestamp);
+  }
+
+  /** Protects the versions that the scan reads, and returns the source of its batches. */
+  BatchSource protectedSource() {
+    read.protect();
+    return cluster.batches(spec.options());
   }
 
   @Override

@@ -126,6 +126,11 @@ public final class TikvScan
     return new JoinSide(planned);
   }
 
+  /** Returns this scan as the source of a pipeline. */
+  public PipelineInput pipelineInput() {
+    return new PipelineInput(batch, Map.of());
+  }
+
   /** Returns a copy with its join filters replaced. */
   public TikvScan filteredBy(List<JoinFilter> filters) {
     return new TikvScan(new RuntimeFilteredBatch(batch, filters), timestamp, rowLevel, notPushed);

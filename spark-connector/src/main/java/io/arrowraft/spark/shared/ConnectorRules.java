@@ -3,6 +3,7 @@ package io.arrowraft.spark.shared;
 import io.arrowraft.spark.extensions.FinalRules;
 import io.arrowraft.spark.extensions.optimizer.PushDownRule;
 import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
+import io.arrowraft.spark.extensions.optimizer.join.PipelinePlanner;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
 import io.arrowraft.spark.extensions.workarounds.FilterOrderRule;
 import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
@@ -20,6 +21,11 @@ public final class ConnectorRules {
   /** Returns the rules that push operations into the scans of an optimized plan. */
   public static List<Rule<LogicalPlan>> pushDown() {
     return List.of(new PushDownRule(), new VariantExtractionRule());
+  }
+
+  /** Plans the joins, aggregations and sorts above the scans for the vectorized engine. */
+  public static LogicalPlan vectorize(LogicalPlan pushed) {
+    return PipelinePlanner.vectorize(pushed);
   }
 
   /** Prepares an optimized plan so that pushing down its filters cannot change its result. */

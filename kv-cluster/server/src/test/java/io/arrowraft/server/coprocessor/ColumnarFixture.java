@@ -337,7 +337,14 @@ final class ColumnarFixture {
               limits);
       tier.read(plan, snapshot, view, memory).ifPresent(source::useChunks);
       try (PlanCursor cursor =
-          new EnginePlanCursor(plan, ranges, source, allocator, ExecutionLimits.DEFAULT, memory)) {
+          new EnginePlanCursor(
+              plan,
+              ranges,
+              source,
+              allocator,
+              ExecutionLimits.DEFAULT,
+              memory,
+              /* joins= */ new JoinTables(memoryPool, null).new Lease())) {
         PlanReadResult result = drain(cursor);
         lastCost = cursor.cost();
         return result;

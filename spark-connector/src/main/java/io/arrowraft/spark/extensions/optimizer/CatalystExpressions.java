@@ -25,6 +25,7 @@ import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Collate;
 import org.apache.spark.sql.catalyst.expressions.Divide;
+import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.GetStructField;
 import org.apache.spark.sql.catalyst.expressions.GetTimeField;
 import org.apache.spark.sql.catalyst.expressions.IsNotNull;
@@ -55,7 +56,7 @@ import scala.jdk.javaapi.OptionConverters;
  * <p>An expression is rejected unless its translation has the type that Spark assigned to it. An
  * instance serves one operator of one plan and is confined to the planning thread.
  */
-final class CatalystExpressions {
+public final class CatalystExpressions {
   /**
    * Maximum number of nodes to translate. Guards against nested projections that use their columns
    * twice, which doubles the expression size at each level. No valid plan has this many nodes.
@@ -75,16 +76,41 @@ final class CatalystExpressions {
           CollationCalls.SIMPLE_LOWER,
           "SIMPLE_LOWER");
 
-  private final ScanInput input;
+  private final Map<ExprId, org.apache.spark.sql.catalyst.expressions.Expression> aliases;
+  private final Columns columns;
   private final FunctionCallTranslator calls;
   private int nodes;
 
   /** Whether the result may fail for values that Spark can cast, so that it must be relaxed. */
   private boolean partialCasts;
 
+  /** Resolves the columns of an operator's input. */
+  @FunctionalInterface
+  public interface Columns {
+    /**
+     * Returns the reference to a column, or throws {@link NotPushableException}.
+     *
+     * @param asBytes whether a collated column may be treated as a binary string, as the SQL server
+     *     treats all
+     */
+    Expression resolve(Attribute column, boolean asBytes);
+  }
+
   CatalystExpressions(ScanInput input, FunctionCallTranslator calls) {
-    this.input = input;
+    this.aliases = input.aliases();
+    this.columns = (column, asBytes) -> stored(input, column, asBytes);
     this.calls = calls;
+  }
+
+  /** Creates a translator for an input other than a scan. */
+  public CatalystExpressions(Columns columns, FunctionCallTranslator calls) {
+    this.aliases = Map.of();
+    this.columns = columns;
+    this.calls = calls;
+  }
+
+  FunctionCallTranslator calls() {
+    return calls;
   }
 
   /**
@@ -105,7 +131,7 @@ final class CatalystExpressions {
    *
    * @throws NotPushableException if Spark must evaluate it
    */
-  Expression translate(org.apache.spark.sql.catalyst.expressions.Expression node) {
+  public Expression translate(org.apache.spark.sql.catalyst.expressions.Expression node) {
     NotPushableException.unless(++nodes <= NODES_MAX, "the expression is too large");
     NotPushableException.unless(node.deterministic(), "it is not deterministic");
     NotPushableException.unless(
@@ -129,16 +155,16 @@ final class CatalystExpressions {
     if (!(node instanceof Attribute column) || !CollationCalls.isCollatedString(node.dataType())) {
       return translate(node);
     }
-    return input.aliases().containsKey(column.exprId())
-        ? bytesOf(input.aliases().get(column.exprId()))
-        : stored(column, true);
+    return aliases.containsKey(column.exprId())
+        ? bytesOf(aliases.get(column.exprId()))
+        : columns.resolve(column, true);
   }
 
   private Expression ofAnyType(org.apache.spark.sql.catalyst.expressions.Expression node) {
     if (node instanceof Attribute column) {
-      return input.aliases().containsKey(column.exprId())
-          ? translate(input.aliases().get(column.exprId()))
-          : stored(column, CollationCalls.isBinaryString(column.dataType()));
+      return aliases.containsKey(column.exprId())
+          ? translate(aliases.get(column.exprId()))
+          : columns.resolve(column, CollationCalls.isBinaryString(column.dataType()));
     }
     String method = CollationCalls.methodOf(node);
     if (COLLATION_FUNCTIONS.containsKey(method)) {
@@ -228,11 +254,8 @@ final class CatalystExpressions {
 
   /**
    * Resolves a column by position, because operators above the scan may spell its name differently.
-   *
-   * @param asBytes whether a collated column may be treated as a binary string, as the SQL server
-   *     treats all
    */
-  private Expression stored(Attribute column, boolean asBytes) {
+  private static Expression stored(ScanInput input, Attribute column, boolean asBytes) {
     int index = Trees.indexOf(column, Trees.list(input.relation().output()));
     NotPushableException.unless(index >= 0, column.name() + " is not a stored column");
     if (!input.scan().rewrite().returnsRows()) {

@@ -36,7 +36,7 @@ import org.apache.spark.sql.types.IntegralType;
  * are never null-extended. Tracing stops at limits, windows, samples and non-deterministic
  * expressions.
  */
-final class KeyLineage {
+public final class KeyLineage {
   private KeyLineage() {}
 
   /**
@@ -44,10 +44,10 @@ final class KeyLineage {
    *
    * @param position the column's position in the scanned table
    */
-  record Origin(TikvScan scan, Attribute attribute, int position) {}
+  public record Origin(TikvScan scan, Attribute attribute, int position) {}
 
   /** Returns the origins of an expression over the output of a plan. */
-  static List<Origin> of(Expression key, LogicalPlan plan) {
+  public static List<Origin> of(Expression key, LogicalPlan plan) {
     if (key instanceof Alias alias) {
       return of(alias.child(), plan);
     }

@@ -40,6 +40,7 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.V2Aggregator;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.Decimal;
 import org.apache.spark.sql.types.DecimalType;
 import scala.Option;
 import scala.Tuple2;
@@ -74,9 +75,9 @@ final class SplitAggregate {
   private final List<Expression> groupBy;
   private final StoreAggregateBuilder parts;
 
-  private SplitAggregate(Aggregate aggregate, ScanInput input) {
+  private SplitAggregate(Aggregate aggregate, StoreAggregateBuilder parts) {
     this.groupBy = Trees.list(aggregate.groupingExpressions());
-    this.parts = new StoreAggregateBuilder(input);
+    this.parts = parts;
   }
 
   /**
@@ -85,17 +86,24 @@ final class SplitAggregate {
    * @throws NotPushableException if Spark must aggregate the rows
    */
   static LogicalPlan of(Aggregate aggregate, ScanInput input) {
-    SplitAggregate split = new SplitAggregate(aggregate, input);
+    StoreAggregateBuilder parts = StoreAggregateBuilder.of(input);
+    return of(aggregate, parts).withNewChildren(Trees.seq(List.of(parts.relation(input))));
+  }
+
+  /**
+   * Adds the partial aggregates to a builder, and returns their merge. Its child must be replaced.
+   */
+  static LogicalPlan of(Aggregate aggregate, StoreAggregateBuilder parts) {
+    SplitAggregate split = new SplitAggregate(aggregate, parts);
     List<Expression> keys = split.groupBy.stream().map(split.parts::key).toList();
     List<NamedExpression> results =
         Trees.list(aggregate.aggregateExpressions()).stream().map(split::result).toList();
-    LogicalPlan scan = split.parts.relation();
+
     return Trees.copy(
         aggregate,
         Map.of(
             "groupingExpressions", old -> Trees.seq(keys),
-            "aggregateExpressions", old -> Trees.seq(results),
-            "child", old -> scan));
+            "aggregateExpressions", old -> Trees.seq(results)));
   }
 
   private NamedExpression result(NamedExpression result) {
@@ -209,12 +217,21 @@ final class SplitAggregate {
   /**
    * Adds a partial sum to the scan and returns the expression that reads it. Spark sums
    * low-precision decimals as unscaled longs. Stores do that internally, so they receive the
-   * original decimal.
+   * original decimal, and return a partial sum with as many digits as a long has.
    */
   private Expression partialSum(Expression value, Option<Expression> filter) {
-    return value instanceof UnscaledValue unscaled
-        ? new UnscaledValue(partialSum(unscaled.child(), filter))
-        : parts.add(AggregateCall.sum(parts.summand(nullUnless(filter, value))));
+    if (!(value instanceof UnscaledValue unscaled)) {
+      return parts.add(AggregateCall.sum(parts.summand(nullUnless(filter, value))));
+    }
+    DataType wide =
+        DataType.decimal(
+            Decimal.MAX_LONG_DIGITS(), ((DecimalType) unscaled.child().dataType()).scale());
+    return new UnscaledValue(
+        parts.add(
+            new AggregateCall(
+                AggregateFunction.SUM,
+                Optional.of(parts.summand(nullUnless(filter, unscaled.child()))),
+                wide)));
   }
 
   private Expression average(Average average, Option<Expression> filter) {

@@ -3,6 +3,7 @@ package io.arrowraft.spark.extensions.optimizer;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.spark.read.ScanRewrite;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
@@ -10,14 +11,14 @@ import io.arrowraft.spark.shared.pushdown.FunctionCallTranslator;
 import io.arrowraft.spark.shared.pushdown.NotPushableException;
 import io.arrowraft.spark.shared.pushdown.TikvAggregates;
 import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
@@ -27,29 +28,55 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
  * NotPushableException}.
  */
 final class StoreAggregateBuilder {
-  private final ScanInput input;
-  private final ScanRewrite scan;
   private final CatalystExpressions expressions;
+  private final boolean floatingSum;
+
+  /** The columns of the input's primary key; empty if it has none. */
+  private final List<Expression> primaryKey;
+
+  /** The Catalyst expression from which each key and argument was translated. */
+  private final Map<Expression, org.apache.spark.sql.catalyst.expressions.Expression> sources =
+      new HashMap<>();
+
   private final Map<Expression, Attribute> keys = new LinkedHashMap<>();
   private final Map<AggregateCall, Attribute> aggregates = new LinkedHashMap<>();
 
-  StoreAggregateBuilder(ScanInput input) {
-    this.input = input;
-    this.scan = input.scan().rewrite();
-    this.expressions = new CatalystExpressions(input, scan.calls());
+  StoreAggregateBuilder(
+      CatalystExpressions expressions, boolean floatingSum, List<Expression> primaryKey) {
+    this.expressions = expressions;
+    this.floatingSum = floatingSum;
+    this.primaryKey = primaryKey;
+  }
+
+  static StoreAggregateBuilder of(ScanInput input) {
+    ScanRewrite scan = input.scan().rewrite();
+    TableSchema schema = input.scan().schema();
+    return new StoreAggregateBuilder(
+        new CatalystExpressions(input, scan.calls()),
+        scan.options().floatingSum(),
+        schema.primaryKeyColumns().stream()
+            .<Expression>map(
+                column -> Expression.column(schema.indexOf(column.id()), column.type()))
+            .toList());
+  }
+
+  private Expression recorded(
+      Expression translated, org.apache.spark.sql.catalyst.expressions.Expression value) {
+    sources.putIfAbsent(translated, value);
+    return translated;
   }
 
   Expression translate(org.apache.spark.sql.catalyst.expressions.Expression value) {
-    return expressions.translate(value);
+    return recorded(expressions.translate(value), value);
   }
 
   /** See {@link CatalystExpressions#bytesOf}. */
   Expression bytesOf(org.apache.spark.sql.catalyst.expressions.Expression value) {
-    return expressions.bytesOf(value);
+    return recorded(expressions.bytesOf(value), value);
   }
 
   Expression summand(org.apache.spark.sql.catalyst.expressions.Expression value) {
-    return TikvAggregates.summand(translate(value), scan.options().floatingSum());
+    return TikvAggregates.summand(translate(value), floatingSum);
   }
 
   /**
@@ -63,7 +90,7 @@ final class StoreAggregateBuilder {
           key(value.children().head()), CollationCalls.collationOf(value));
     }
     return keys.computeIfAbsent(
-        TikvAggregates.groupKey(expressions.bytesOf(value)),
+        TikvAggregates.groupKey(bytesOf(value)),
         key -> Trees.attribute("group_col_" + keys.size(), value.dataType(), value.nullable()));
   }
 
@@ -84,7 +111,9 @@ final class StoreAggregateBuilder {
     if (function == AggregateFunction.MIN || function == AggregateFunction.MAX) {
       TikvAggregates.ordered(argument);
     } else if (function == AggregateFunction.FIRST) {
-      scan.calls().requireInfallible(argument); // Spark stops evaluating it once it has a value
+      expressions
+          .calls()
+          .requireInfallible(argument); // Spark stops evaluating it once it has a value
     }
     return add(new AggregateCall(function, Optional.of(argument), argument.type()));
   }
@@ -94,35 +123,43 @@ final class StoreAggregateBuilder {
     List<Expression> arguments =
         List.of(translate(value), Expression.Literal.of(DataType.INTEGER, (long) bits));
     Expression register =
-        scan.calls().of("HLL_REGISTER", arguments, FunctionCallTranslator.Mode.ANSI);
+        expressions.calls().of("HLL_REGISTER", arguments, FunctionCallTranslator.Mode.ANSI);
     return add(
         new AggregateCall(AggregateFunction.HLL_SKETCH, Optional.of(register), DataType.BINARY));
   }
 
   /** Returns whether the values include the entire primary key and are therefore unique. */
   boolean includePrimaryKey(List<org.apache.spark.sql.catalyst.expressions.Expression> values) {
-    TableSchema schema = input.scan().schema();
-    List<Column> key = schema.primaryKeyColumns();
-    List<Expression> translated = values.stream().map(this::bytesOf).toList();
-    return !key.isEmpty()
-        && key.stream()
-            .map(column -> Expression.column(schema.indexOf(column.id()), column.type()))
-            .allMatch(translated::contains);
+    return !primaryKey.isEmpty()
+        && values.stream().map(this::bytesOf).toList().containsAll(primaryKey);
+  }
+
+  PlanStep.PartialAggregation step() {
+    NotPushableException.unless(
+        !keys.isEmpty() || !aggregates.isEmpty(), "it has no grouping keys and no aggregates");
+    return new PlanStep.PartialAggregation(
+        List.copyOf(keys.keySet()), List.copyOf(aggregates.keySet()));
+  }
+
+  /** Returns the attributes of the keys, followed by those of the aggregates. */
+  List<Attribute> output() {
+    return Stream.concat(keys.values().stream(), aggregates.values().stream()).toList();
+  }
+
+  /** Returns the Catalyst expression of a key or of an aggregate's argument, if it has one. */
+  Optional<org.apache.spark.sql.catalyst.expressions.Expression> sourceOf(Expression translated) {
+    return Optional.ofNullable(sources.get(translated));
   }
 
   /** Returns the unordered scan relation that outputs all requested keys and aggregates. */
-  LogicalPlan relation() {
-    NotPushableException.unless(
-        !keys.isEmpty() || !aggregates.isEmpty(), "it has no grouping keys and no aggregates");
-    scan.aggregate(
-        TikvAggregates.of(
-            List.copyOf(keys.keySet()), List.copyOf(aggregates.keySet()), input.scan().schema()));
-    List<Attribute> columns = new ArrayList<>(keys.values());
-    columns.addAll(aggregates.values());
+  LogicalPlan relation(ScanInput input) {
+    PlanStep.PartialAggregation step = step();
+    ScanRewrite scan = input.scan().rewrite();
+    scan.aggregate(TikvAggregates.of(step.groupBy(), step.aggregates(), input.scan().schema()));
     return Trees.copy(
         input.unordered(scan.build()),
         Map.of(
-            "output", old -> Trees.seq(columns),
+            "output", old -> Trees.seq(output()),
             "pushedFilters", old -> Trees.seq(List.of())));
   }
 }

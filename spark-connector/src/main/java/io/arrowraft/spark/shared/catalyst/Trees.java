@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
@@ -15,6 +17,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.Metadata;
+import scala.Option;
 import scala.PartialFunction;
 import scala.Product;
 import scala.collection.immutable.Seq;
@@ -100,6 +103,17 @@ public final class Trees {
                         .getOrDefault(node.productElementName(i), UnaryOperator.identity())
                         .apply(node.productElement(i)))
             .toArray());
+  }
+
+  /** Names a value so that it can replace a column. */
+  public static Alias alias(Expression value, Attribute column) {
+    return new Alias(
+        value,
+        column.name(),
+        column.exprId(),
+        column.qualifier(),
+        Option.apply(column.metadata()),
+        seq(List.of()));
   }
 
   /** Creates an attribute with a new expression id. */

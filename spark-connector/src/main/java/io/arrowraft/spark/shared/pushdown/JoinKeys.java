@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.connector.expressions.LiteralValue;
 import org.apache.spark.sql.types.Decimal;
@@ -55,7 +56,10 @@ public final class JoinKeys {
    */
   public static JoinKeys of(TableSchema table, int position, List<Object> values) {
     DataType type = table.columns().get(position).type();
-    List<Object> possible = values.stream().filter(value -> fits(type, value)).toList();
+    List<Object> possible =
+        values.stream()
+            .filter(value -> value != null && (!type.isInteger() || fits(type, key(value))))
+            .toList();
     long[] keys = distinct(possible.stream().mapToLong(JoinKeys::key).toArray());
     return new JoinKeys(
         table,
@@ -64,14 +68,26 @@ public final class JoinKeys {
         keys.length <= LISTED_MAX ? literals(type, possible) : List.of());
   }
 
-  private static boolean fits(DataType type, Object value) {
-    return value != null
-        && switch (type.kind()) {
-          case TINYINT -> key(value) == (byte) key(value);
-          case SMALLINT -> key(value) == (short) key(value);
-          case INTEGER -> key(value) == (int) key(value);
-          default -> true;
-        };
+  /**
+   * Like {@link #of(TableSchema, int, List)}, for many keys in the representation of {@link
+   * KeySet}.
+   */
+  public static JoinKeys of(TableSchema table, int position, LongStream keys) {
+    DataType type = table.columns().get(position).type();
+    return new JoinKeys(
+        table,
+        Expression.column(position, type),
+        distinct(keys.filter(key -> fits(type, key)).toArray()),
+        List.of());
+  }
+
+  private static boolean fits(DataType type, long key) {
+    return switch (type.kind()) {
+      case TINYINT -> key == (byte) key;
+      case SMALLINT -> key == (short) key;
+      case INTEGER -> key == (int) key;
+      default -> true;
+    };
   }
 
   private static long key(Object value) {

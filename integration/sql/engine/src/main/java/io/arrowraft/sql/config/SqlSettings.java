@@ -142,13 +142,6 @@ public final class SqlSettings {
               "A query that is estimated to read more rows than this is analytical, and runs in"
                   + " the coprocessors or on Spark.");
 
-  public static final Setting<Integer> MERGED_ROWS_MAX =
-      Setting.integer("sql.route.max-merged-rows", 500_000)
-          .range(0, Integer.MAX_VALUE)
-          .description(
-              "An analytical query runs on Spark if the server would have to join, sort or"
-                  + " aggregate more rows than this.");
-
   public static final Setting<Integer> ANALYTICS_RUNNING_MAX =
       Setting.integer(
               "sql.analytics.max-running",
@@ -168,6 +161,15 @@ public final class SqlSettings {
           .range(1, 256)
           .description(
               "Number of regions that one scan on the coprocessor route reads in parallel.");
+
+  public static final Setting<Integer> ANALYTICS_THREADS =
+      Setting.integer(
+              "sql.analytics.threads",
+              "the number of processors",
+              values -> values.machine().processors())
+          .range(1, 1_024)
+          .description(
+              "Maximum number of threads that join and aggregate the rows of one query on the coprocessor route. All queries share as many additional threads.");
 
   public static final Setting<String> SPARK_MASTER =
       Setting.string("spark.master", "")

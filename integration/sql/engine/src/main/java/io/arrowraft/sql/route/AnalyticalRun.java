@@ -65,8 +65,10 @@ final class AnalyticalRun {
    * thread outside the call, where it could close the client's socket.
    */
   <T> T interruptibly(Supplier<T> call) {
+    Thread outer;
     synchronized (this) {
       context.checkCancelled();
+      outer = blocked;
       blocked = Thread.currentThread();
     }
     try {
@@ -80,8 +82,8 @@ final class AnalyticalRun {
           : new CompletionException(failure);
     } finally {
       synchronized (this) {
-        blocked = null;
-        if (interrupted) {
+        blocked = outer; // A pipeline calls the local executor, which may read a scan.
+        if (interrupted && outer == null) {
           Thread.interrupted();
         }
       }

@@ -7,6 +7,9 @@ import io.arrowraft.spark.cluster.ScanHost;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.cluster.UncommittedRows;
 import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.read.pipeline.PipelineRun;
+import io.arrowraft.spark.read.pipeline.PipelineScan;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.execute.ExternalLeaves;
 import io.arrowraft.sql.execute.LocalExecutor;
@@ -21,6 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.read.Scan;
@@ -28,20 +35,45 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import org.apache.spark.sql.internal.SQLConf;
 
 /**
- * Runs the scans of a query in the stores' coprocessors, and its other operators in the local
- * executor. It needs no Spark context. Thread-safe.
+ * Runs the scans of a query in the stores' coprocessors, its joins, aggregations and sorts in the
+ * vectorized engine, and its other operators in the local executor. It needs no Spark context.
+ * Thread-safe.
  */
-final class CoprocessorRoute {
+final class CoprocessorRoute implements AutoCloseable {
   private static final int PREFETCH_BATCHES = 2;
+  private static final int IDLE_WORKER_SECONDS = 60;
 
   private final LocalExecutor local;
   private final AnalyticsQueue queue;
   private final int regions;
+  private final int threads;
+
+  /** Shared by all statements. A statement does the work for which no thread is free. */
+  private final ExecutorService workers;
 
   CoprocessorRoute(EngineContext engine, LocalExecutor local, AnalyticsQueue queue) {
     this.local = local;
     this.queue = queue;
     this.regions = engine.settings().get(SqlSettings.ANALYTICS_REGIONS);
+    this.threads = engine.settings().get(SqlSettings.ANALYTICS_THREADS);
+    this.workers =
+        new ThreadPoolExecutor(
+            0,
+            threads,
+            IDLE_WORKER_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            work -> {
+              Thread thread = new Thread(work, "sql-pipeline-worker");
+              thread.setDaemon(true);
+              return thread;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  @Override
+  public void close() {
+    workers.shutdown();
   }
 
   /** Plans one execution. It may query the cluster for estimates, but reads no rows. */
@@ -77,6 +109,7 @@ final class CoprocessorRoute {
     private final PushedPlan pushed;
     private final TransactionWrites writes;
     private final AnalyticalRun run;
+    private final PipelineRun pipelines;
     private final List<ScanRows> scans = new ArrayList<>();
     private RowStream rows;
 
@@ -91,6 +124,19 @@ final class CoprocessorRoute {
       this.pushed = pushed;
       this.writes = writes;
       this.run = run;
+      this.pipelines =
+          new PipelineRun(
+              new PipelineRows.Host(
+                  run.context(), regions * PREFETCH_BATCHES, threads, workers, this::execute),
+              conf.ansiEnabled());
+    }
+
+    private RowStream execute(LogicalPlan plan) {
+      return local.execute(plan, this, parameters, run.context());
+    }
+
+    private List<String> explain(LogicalPlan plan) {
+      return local.explain(plan, this, parameters, run.context());
     }
 
     TransactionWrites writes() {
@@ -103,11 +149,13 @@ final class CoprocessorRoute {
 
     /** Returns why the local executor cannot run the remaining operators, or empty if it can. */
     Optional<String> unsupported() {
-      return local.unsupported(pushed.plan(), this, run.context());
+      return pushed.localPlans().stream()
+          .flatMap(plan -> local.unsupported(plan, this, run.context()).stream())
+          .findFirst();
     }
 
     List<String> explain() {
-      return local.explain(pushed.plan(), this, parameters, run.context());
+      return explain(pushed.plan());
     }
 
     @Override
@@ -115,7 +163,7 @@ final class CoprocessorRoute {
       try {
         if (rows == null) {
           run.admit();
-          rows = local.execute(pushed.plan(), this, parameters, run.context());
+          rows = execute(pushed.plan());
         }
         return rows.next();
       } finally {
@@ -145,7 +193,12 @@ final class CoprocessorRoute {
 
     @Override
     public RowStream open(LogicalPlan node) {
-      return open(((DataSourceV2ScanRelation) node).scan());
+      Scan scan = ((DataSourceV2ScanRelation) node).scan();
+      if (scan instanceof PipelineScan vectorized) {
+        return new PipelineRows(pipelines.rows(vectorized.pipeline()), run);
+      }
+      return open(
+          scan instanceof TikvScan table ? run.compute(() -> pipelines.start(table)) : scan);
     }
 
     private ScanRows open(Scan scan) {
@@ -157,7 +210,10 @@ final class CoprocessorRoute {
 
     @Override
     public String describe(LogicalPlan node) {
-      return "Coprocessor scan " + ((DataSourceV2ScanRelation) node).scan().description();
+      return PipelineScan.of(node)
+          .map(scan -> String.join("\n", scan.estimate().describe(this::explain)))
+          .orElseGet(
+              () -> "Coprocessor scan " + ((DataSourceV2ScanRelation) node).scan().description());
     }
 
     @Override

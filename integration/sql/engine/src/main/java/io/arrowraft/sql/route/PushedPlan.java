@@ -2,13 +2,15 @@ package io.arrowraft.sql.route;
 
 import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.read.pipeline.Pipeline;
+import io.arrowraft.spark.read.pipeline.PipelineScan;
 import io.arrowraft.spark.shared.ConnectorRules;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.limit.LikeRules;
 import io.arrowraft.sql.plan.FixedPointOptimizer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.optimizer.BooleanSimplification$;
 import org.apache.spark.sql.catalyst.optimizer.ConstantFolding$;
@@ -26,12 +28,18 @@ import org.apache.spark.sql.catalyst.plans.logical.Window;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.V2ScanRelationPushDown$;
 
-/** An optimized plan whose scans have received everything that the stores can evaluate. */
+/**
+ * An optimized plan whose scans have received everything that the stores can evaluate, and whose
+ * joins, aggregations and sorts are vectorized where possible.
+ */
 record PushedPlan(LogicalPlan plan) {
   /** The assumed number of groups if the keys have no statistics. PostgreSQL assumes the same. */
   private static final long UNKNOWN_VALUES = 200;
 
   private static final int PASSES_MAX = 8;
+
+  /** The assumed heap bytes of a row that the local executor buffers. */
+  static final int ROW_BYTES = 200;
 
   /**
    * The rules that the cached plan could not benefit from, because they need the values of its
@@ -60,7 +68,9 @@ record PushedPlan(LogicalPlan plan) {
    * @param optimized an optimized plan with literals and connector tables
    */
   static PushedPlan of(LogicalPlan optimized) {
-    return new PushedPlan(repeat(INTO_SCANS, LikeRules.showAll().apply(withScans(optimized))));
+    return new PushedPlan(
+        ConnectorRules.vectorize(
+            repeat(INTO_SCANS, LikeRules.showAll().apply(withScans(optimized)))));
   }
 
   private static LogicalPlan withScans(LogicalPlan plan) {
@@ -79,53 +89,87 @@ record PushedPlan(LogicalPlan plan) {
     return FixedPointOptimizer.repeat(rules, PASSES_MAX, initial);
   }
 
-  /**
-   * Estimated numbers of rows.
-   *
-   * @param read by the stores
-   * @param sent by the stores
-   * @param merged the rows that the server joins, sorts or aggregates, and does not just pass on
-   */
-  record Estimate(long read, long sent, long merged) {}
-
-  /** Estimates the work, from the sizes of regions and the statistics of {@code ANALYZE}. */
-  Estimate estimate() {
-    return new Estimate(
-        sum(
-            plan,
-            true,
-            leaf -> ScanRelations.scanOf(leaf).map(TikvScan::estimateRowsRead).orElse(0L)),
-        sum(plan, true, PushedPlan::rowsOf),
-        sum(plan, false, PushedPlan::rowsOf));
+  /** Returns the plans that the local executor runs: this one, and those that pipelines read. */
+  List<LogicalPlan> localPlans() {
+    List<LogicalPlan> plans = new ArrayList<>(List.of(plan));
+    for (int i = 0; i < plans.size(); i++) {
+      leavesOf(plans.get(i)).stream()
+          .flatMap(leaf -> PipelineScan.of(leaf).stream())
+          .flatMap(scan -> scan.pipeline().tree())
+          .forEach(
+              pipeline -> {
+                if (pipeline.source() instanceof Pipeline.HostRows rows) {
+                  plans.add(rows.plan());
+                }
+              });
+    }
+    return plans;
   }
 
-  private static long rowsOf(LogicalPlan leaf) {
+  private static List<LogicalPlan> leavesOf(LogicalPlan plan) {
+    return Trees.nodesWithSubqueries(plan, LogicalPlan.class).stream()
+        .filter(node -> node.children().isEmpty())
+        .toList();
+  }
+
+  /**
+   * The estimated work of a plan.
+   *
+   * @param read the rows that the stores read
+   * @param sent the rows that the stores return
+   * @param bytes the heap that the server needs to join, sort and aggregate them
+   */
+  record Estimate(long read, long sent, long bytes) {}
+
+  /** Estimates the work, from the sizes of regions and the tables' statistics. */
+  Estimate estimate() {
+    double read = 0;
+    double sent = 0;
+    double bytes = 0;
+    for (LogicalPlan local : localPlans()) {
+      bytes += ROW_BYTES * bufferedRows(local, false);
+      for (LogicalPlan leaf : leavesOf(local)) {
+        PipelineScan vectorized = PipelineScan.of(leaf).orElse(null);
+        if (vectorized == null) {
+          read += ScanRelations.scanOf(leaf).map(TikvScan::estimateRowsRead).orElse(0L);
+          sent += rowsOf(leaf);
+        } else {
+          read += vectorized.estimate().rowsRead();
+          sent += vectorized.estimate().rowsReceived();
+          bytes += vectorized.estimate().bufferedBytes();
+        }
+      }
+    }
+    return new Estimate((long) read, (long) sent, (long) bytes);
+  }
+
+  private static double rowsOf(LogicalPlan leaf) {
     Optional<TikvScan> scan = ScanRelations.scanOf(leaf);
     if (scan.isPresent()) {
-      return scan.get().estimateRowsSent(UNKNOWN_VALUES);
+      return (double) scan.get().estimateRowsSent(UNKNOWN_VALUES);
     }
     return leaf instanceof Range range
-        ? (long) Math.min(1e15, range.numElements().doubleValue())
-        : 0;
+        ? range.numElements().doubleValue()
+        : PipelineScan.of(leaf).map(vectorized -> vectorized.estimate().rows()).orElse(0.0);
   }
 
   /**
-   * Adds a measure of leaves.
+   * Returns the rows of the leaves that are below a row-based join, sort or aggregate.
    *
-   * @param counted whether to include the leaves that are not below a join, sort or aggregate
+   * @param buffered whether the node is below such an operator
    */
-  private static long sum(LogicalPlan node, boolean counted, ToLongFunction<LogicalPlan> measure) {
-    boolean merges =
+  private static double bufferedRows(LogicalPlan node, boolean buffered) {
+    boolean buffers =
         node instanceof Join
             || node instanceof Sort
-            || node instanceof Aggregate
-            || node instanceof Window;
-    long total = counted && node.children().isEmpty() ? measure.applyAsLong(node) : 0;
+            || node instanceof Window
+            || (node instanceof Aggregate groups && groups.groupingExpressions().nonEmpty());
+    double total = buffered && node.children().isEmpty() ? rowsOf(node) : 0;
     for (LogicalPlan child : Trees.list(node.children())) {
-      total += sum(child, counted || merges, measure);
+      total += bufferedRows(child, buffered || buffers);
     }
     for (LogicalPlan subquery : Trees.list(node.subqueries())) {
-      total += sum(subquery, counted, measure);
+      total += bufferedRows(subquery, false);
     }
     return total;
   }

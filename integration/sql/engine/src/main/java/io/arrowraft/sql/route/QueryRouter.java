@@ -26,6 +26,7 @@ import org.apache.spark.sql.classic.SparkSession;
 /** Runs each query in the server, in the coprocessors or on Spark, by cost. Thread-safe. */
 public final class QueryRouter implements AutoCloseable {
   private final LocalExecutor local;
+  private final CoprocessorRoute coprocessor;
   private final SparkRoute spark;
   private final RouteSelector selector;
   private final RouteMeters meters;
@@ -38,8 +39,8 @@ public final class QueryRouter implements AutoCloseable {
             engine.meters());
     this.local = local;
     this.spark = new SparkRoute(engine, queue);
-    this.selector =
-        new RouteSelector(engine.settings(), local, new CoprocessorRoute(engine, local, queue));
+    this.coprocessor = new CoprocessorRoute(engine, local, queue);
+    this.selector = new RouteSelector(engine.settings(), local, coprocessor);
     this.meters = new RouteMeters(engine.meters());
   }
 
@@ -163,6 +164,7 @@ public final class QueryRouter implements AutoCloseable {
 
   @Override
   public void close() {
+    coprocessor.close();
     spark.close();
   }
 }

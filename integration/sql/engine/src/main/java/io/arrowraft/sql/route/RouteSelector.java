@@ -54,7 +54,7 @@ final class RouteSelector {
   private final LocalExecutor local;
   private final CoprocessorRoute coprocessor;
   private final long localRowsMax;
-  private final long mergedRowsMax;
+  private final long bytesMax;
 
   /** An entry disappears when the plan cache drops its plan. */
   private final Cache<QueryPlan, PlanSources> sources =
@@ -64,7 +64,7 @@ final class RouteSelector {
     this.local = local;
     this.coprocessor = coprocessor;
     this.localRowsMax = settings.get(SqlSettings.LOCAL_ROWS_MAX);
-    this.mergedRowsMax = settings.get(SqlSettings.MERGED_ROWS_MAX);
+    this.bytesMax = settings.get(SqlSettings.STATEMENT_MEMORY);
   }
 
   PlanSources sources(QueryPlan plan) {
@@ -141,7 +141,7 @@ final class RouteSelector {
 
   private Choice analytical(CoprocessorRoute.Execution execution, long localRows) {
     PushedPlan.Estimate estimate = execution.estimate();
-    if (localRows <= mergedRowsMax
+    if (localRows <= bytesMax / PushedPlan.ROW_BYTES
         && localRows * LOCAL_ROW_COST
             < estimate.read() * SCANNED_ROW_COST
                 + estimate.sent() * SENT_ROW_COST
@@ -154,10 +154,12 @@ final class RouteSelector {
           true,
           null);
     }
-    if (estimate.merged() > mergedRowsMax) {
+    if (estimate.bytes() > bytesMax) {
       return new Choice(
           Route.SPARK,
-          () -> "joins, sorts or aggregates about " + rows(estimate.merged()),
+          () ->
+              String.format(
+                  Locale.ROOT, "needs about %,d MiB of memory", (estimate.bytes() >> 20) + 1),
           false,
           null);
     }

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.shared.ConnectorRules;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.config.SqlSettings;
@@ -88,7 +89,10 @@ final class SparkRoute implements AutoCloseable {
     this.engine = engine;
     this.queue = queue;
     TikvCluster cluster = ConnectedCluster.at(engine.location());
-    this.binder = new PlanBinder(cluster, table -> cluster, Map.of());
+    // A pushed join would buffer rows in the server, outside the statement's memory limit.
+    this.binder =
+        new PlanBinder(
+            cluster, table -> cluster, Map.of(ConnectorOption.PUSH_JOINS.key(), "false"));
     this.application = new SparkApplication(engine.settings());
   }
 

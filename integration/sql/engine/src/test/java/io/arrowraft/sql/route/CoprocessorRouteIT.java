@@ -186,9 +186,7 @@ class CoprocessorRouteIT {
         "SELECT count(*), min(b.note), min(a.note) FROM events a JOIN events b ON a.id = b.id WHERE a.id < ";
     try (SqlEngine engine =
             SqlEngine.start(
-                SqlFixture.settings()
-                    .with(SqlSettings.STATEMENT_MEMORY, 2L << 20)
-                    .with(SqlSettings.MERGED_ROWS_MAX, 70_000),
+                SqlFixture.settings().with(SqlSettings.STATEMENT_MEMORY, 2L << 20),
                 new SimpleMeterRegistry());
         TestSession small = SqlFixture.session(engine, Dialect.MYSQL, namespace)) {
       small.run("BEGIN", "UPDATE events SET note = 'Changed' WHERE id = 1");

@@ -59,7 +59,6 @@ class SparkRouteIT {
         SqlEngine.start(
             SqlFixture.settings()
                 .with(SqlSettings.STATEMENT_MEMORY, 512L << 10)
-                .with(SqlSettings.MERGED_ROWS_MAX, 15_000)
                 .with(SqlSettings.ANALYTICS_RUNNING_MAX, 1)
                 .with(SqlSettings.ANALYTICS_QUEUED_MAX, 1)
                 .with(SqlSettings.SPARK_EXTERNAL_ACCESS, true),
@@ -104,14 +103,15 @@ class SparkRouteIT {
     String sql =
         "SELECT count(*), max(length(concat('é', a.kind))) FROM events a JOIN events b ON a.note = b.note";
     assertThat(String.join("\n", session.rows("EXPLAIN " + sql)))
-        .startsWith("Route: spark (joins, sorts or aggregates about")
+        .startsWith("Route: spark (needs about")
         .contains("Join", "pushed filters");
     assertThat(session.rows(sql)).containsExactly("10000|3");
   }
 
   @Test
   void queryThatExceedsTheMemoryLimitRestartsOnSparkAndStreamsInOrder() {
-    String sql = "SELECT id, note FROM events ORDER BY amount DESC";
+    // The estimate keeps a tenth of the rows.
+    String sql = "SELECT id, note FROM events WHERE sign(id + 1.0) = 1 ORDER BY amount DESC";
     assertThat(session.rows("EXPLAIN " + sql).get(0)).startsWith("Route: coprocessor");
     double before = METERS.get("arrowraft_sql_spark_fallbacks_total").counter().count();
 

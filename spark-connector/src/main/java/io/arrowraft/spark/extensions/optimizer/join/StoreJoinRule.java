@@ -1,0 +1,187 @@
+package io.arrowraft.spark.extensions.optimizer.join;
+
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.read.pipeline.Pipeline;
+import io.arrowraft.spark.read.pipeline.PipelineScan;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.BloomFilterMightContain;
+import org.apache.spark.sql.catalyst.expressions.DynamicPruning;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
+import org.apache.spark.sql.catalyst.plans.logical.JoinHint;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
+
+/**
+ * Replaces joins of connector tables, and the partial aggregation above them, with one scan of a
+ * pipeline. It takes the largest part of the plan for which the driver reads few rows and Spark
+ * receives far fewer rows than the tables have.
+ *
+ * <pre>
+ * Aggregate [brand], [sum(price)]            Aggregate [brand], [sum(part)]
+ *   Join sales.item = item.id      becomes     Scan sales, joined with the rows of item,
+ *     Scan sales                                    aggregates=[SUM(price)] group by [brand]
+ *     Scan item
+ * </pre>
+ *
+ * <p>Spark's {@code SupportsPushDownJoin} does not fit: it offers one pair of tables at a time, in
+ * the query's order, and has no way back if a side turns out to be large.
+ */
+public final class StoreJoinRule extends Rule<LogicalPlan> {
+  /** Spark must receive at most the rows of the largest table divided by this number. */
+  private static final int REDUCTION_MIN = 4;
+
+  /** Marks a join that was not pushed down, because Spark repeats the rule. */
+  private static final TreeNodeTag<Boolean> DECLINED = new TreeNodeTag<>("arrowraft.joinNotPushed");
+
+  @Override
+  public LogicalPlan apply(LogicalPlan plan) {
+    // A subquery may not yet share the timestamp of its query, which includes it later.
+    if (plan instanceof Subquery
+        || plan.isStreaming()
+        || !plan.containsPattern(TreePattern.JOIN())) {
+      return plan;
+    }
+    return rewrite(plan, new PipelinePlanner(false));
+  }
+
+  private static LogicalPlan rewrite(LogicalPlan node, PipelinePlanner planner) {
+    if (!node.containsPattern(TreePattern.JOIN())) {
+      return node;
+    }
+    boolean prunes =
+        node instanceof Project project
+            && project.child() instanceof Join
+            && project.projectList().forall(Attribute.class::isInstance);
+    if ((node instanceof Aggregate || node instanceof Join || prunes) && isEligible(node)) {
+      Optional<LogicalPlan> pushed = pushed(node, planner);
+      if (pushed.isPresent()) {
+        return pushed.get();
+      }
+    }
+    LogicalPlan result =
+        node.mapChildren(child -> rewrite(child, planner))
+            .transformExpressionsUp(
+                Trees.everywhere(
+                    part ->
+                        part instanceof ScalarSubquery subquery && !subquery.isCorrelated()
+                            ? subquery.withNewPlan(rewrite(subquery.plan(), planner))
+                            : part));
+    if (result instanceof Join) {
+      result.setTagValue(DECLINED, true);
+    }
+    return result;
+  }
+
+  private static boolean isEligible(LogicalPlan node) {
+    List<TikvScan> scans = PipelinePlanner.scansOf(node);
+    return scans.size() == node.collectLeaves().size()
+        && Trees.nodes(node, Join.class).stream()
+            .allMatch(
+                join -> join.getTagValue(DECLINED).isEmpty() && join.hint().equals(JoinHint.NONE()))
+        && scans.stream()
+            .allMatch(
+                scan ->
+                    scan.pipelineInput().options().pushJoins()
+                        && scan.acceptsAlignment()
+                        && scan.timestamp()
+                            .cluster()
+                            .address()
+                            .equals(scans.get(0).timestamp().cluster().address()))
+        && scans.stream()
+            .anyMatch(
+                scan -> scan.estimateRowsRead() >= scan.pipelineInput().options().joinsRowsMin());
+  }
+
+  private static Optional<LogicalPlan> pushed(LogicalPlan node, PipelinePlanner planner) {
+    LogicalPlan input =
+        withoutRuntimeFilters(node instanceof Aggregate ? node.children().head() : node);
+    PlannedRows rows = planner.vectorized(input).orElse(null);
+    if (rows == null) {
+      return Optional.empty();
+    } else if (!(node instanceof Aggregate aggregate)) {
+      return relation(rows, () -> withoutJoinPushDown(input));
+    } else {
+      return PipelinePlanner.split(aggregate, rows)
+          .flatMap(
+              split ->
+                  relation(
+                          Aggregations.partial(split, rows),
+                          () -> split.rowByRow(withoutJoinPushDown(input)))
+                      .map(split::merge));
+    }
+  }
+
+  private static Optional<LogicalPlan> relation(PlannedRows rows, Supplier<LogicalPlan> fallback) {
+    return NotPushableException.attempt(fallback)
+        .flatMap(
+            original -> {
+              PipelineScan scan = new PipelineScan(rows.pipeline(), rows.output(), original);
+              return pays(scan)
+                  ? Optional.of(PipelinePlanner.relation(scan, rows.output(), original))
+                  : Optional.empty();
+            });
+  }
+
+  private static boolean pays(PipelineScan scan) {
+    Pipeline root = scan.pipeline();
+    List<TikvScan> scans = root.scans();
+    boolean inTasks = scan.estimate().runsInStores();
+    // Without keys, a join's work is not proportional to the rows that the estimate counts.
+    boolean hasKeys =
+        root.tree()
+            .flatMap(each -> each.steps().stream())
+            .noneMatch(
+                step ->
+                    step.operator() instanceof PlanStep.HashJoin join
+                        && join.probeKeys().isEmpty()
+                        && step.build().orElseThrow().rows().rows() > 1);
+    return hasKeys
+        && root.rows() * REDUCTION_MIN
+            <= scans.stream().mapToLong(TikvScan::estimateRowsRead).max().orElseThrow()
+        && scan.estimate().rowsReceived() - (inTasks ? scan.estimate().rows() : 0)
+            <= scans.get(0).pipelineInput().options().joinsRowsMax()
+        && scans.stream()
+            .skip(inTasks ? 1 : 0)
+            .allMatch(each -> each.pipelineInput().suitsDriver());
+  }
+
+  /** Removes the filters that Spark derives from joins, which a pipeline replaces with its own. */
+  private static LogicalPlan withoutRuntimeFilters(LogicalPlan plan) {
+    return plan.transformUp(
+        Trees.everywhere(
+            node -> {
+              if (!(node instanceof Filter filter)) {
+                return node;
+              }
+              List<Expression> all = Trees.conjuncts(filter.condition());
+              List<Expression> kept =
+                  all.stream()
+                      .filter(
+                          each ->
+                              !(each instanceof DynamicPruning
+                                  || each instanceof BloomFilterMightContain))
+                      .toList();
+              return kept.size() == all.size() ? node : Trees.filter(kept, filter.child());
+            }));
+  }
+
+  private static LogicalPlan withoutJoinPushDown(LogicalPlan plan) {
+    LogicalPlan copy = plan.clone();
+    Trees.nodes(copy, Join.class).forEach(join -> join.setTagValue(DECLINED, true));
+    return copy;
+  }
+}
