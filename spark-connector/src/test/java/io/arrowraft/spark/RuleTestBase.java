@@ -8,12 +8,15 @@ import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.parser.ParseException;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.QueryExecution;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -90,8 +93,17 @@ public abstract class RuleTestBase extends JavaDataFrameSuiteBase {
   }
 
   protected static List<TikvScan> scans(LogicalPlan plan) {
-    return Trees.list(plan.collectLeaves()).stream()
-        .flatMap(leaf -> ScanRelations.scanOf(leaf).stream())
+    return ScanRelations.scansOf(plan);
+  }
+
+  /** Describes the scans of a table that remain when Spark has reused exchanges and subqueries. */
+  protected List<String> scansThatRun(String table, String sql) {
+    session.conf().set("spark.sql.adaptive.enabled", false);
+    SparkPlan physical = plan(sql).executedPlan();
+    return Stream.concat(Stream.of(physical), Trees.list(physical.subqueriesAll()).stream())
+        .flatMap(part -> Trees.nodes(part, BatchScanExec.class).stream())
+        .filter(scan -> scan.table().name().endsWith(table))
+        .map(scan -> scan.scan().description())
         .toList();
   }
 

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.read;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -15,6 +16,19 @@ public final class ScanRelations {
             && relation.scan() instanceof TikvScan scan
         ? Optional.of(scan)
         : Optional.empty();
+  }
+
+  /** Returns the scans of a plan, excluding those in subqueries. */
+  public static List<TikvScan> scansOf(LogicalPlan plan) {
+    return Trees.list(plan.collectLeaves()).stream()
+        .flatMap(leaf -> scanOf(leaf).stream())
+        .toList();
+  }
+
+  /** Returns whether a plan has this very scan, and not merely an equal one. */
+  @SuppressWarnings("ReferenceEquality")
+  public static boolean contains(LogicalPlan plan, TikvScan scan) {
+    return scansOf(plan).stream().anyMatch(each -> each == scan);
   }
 
   /** Returns a copy of the relation with a different scan. */

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.read;
 
+import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.GroupFilter;
 import io.arrowraft.spark.options.ConnectorOption;
@@ -9,6 +10,7 @@ import io.arrowraft.spark.shared.pushdown.FunctionCallTranslator;
 import io.arrowraft.spark.shared.pushdown.NestedColumns;
 import io.arrowraft.spark.shared.pushdown.NotPushableException;
 import io.arrowraft.spark.shared.pushdown.TikvAggregates;
+import io.arrowraft.spark.shared.pushdown.TikvFilters;
 import io.arrowraft.spark.shared.pushdown.TikvOrder;
 import io.arrowraft.spark.shared.pushdown.VariantColumns;
 import io.arrowraft.table.DataType;
@@ -97,6 +99,50 @@ public final class ScanRewrite {
   public void aggregate(TikvAggregates aggregates) {
     requireOption(options().pushAggregates(), ConnectorOption.PUSH_AGGREGATES);
     push(spec.withAggregates(Optional.of(aggregates)));
+  }
+
+  /** Requires that the stores may evaluate the aggregation for rows that Spark would skip. */
+  public void requireInfallibleAggregation() {
+    TikvAggregates all = spec.aggregates().orElseThrow();
+    all.groupBy().forEach(calls()::requireInfallible);
+    all.aggregates().forEach(call -> call.argument().ifPresent(calls()::requireInfallible));
+  }
+
+  /**
+   * Appends the missing output columns of another scan of the same rows, and returns the index of
+   * each of its columns. Either both scans return rows, or both aggregate without grouping keys.
+   */
+  public List<Integer> include(TikvScan other) {
+    ScanSpec added = other.batch().spec();
+    NotPushableException.unless(
+        source(spec).equals(source(added))
+            && spec.filters().conditions().equals(added.filters().conditions())
+            && original.timestamp().cluster().isSameAs(other.timestamp().cluster())
+            && original.timestamp().isSameAs(other.timestamp())
+            && returnsRows() == other.rewrite().returnsRows()
+            && groupingKeys() + other.rewrite().groupingKeys() + spec.extracted().size() == 0,
+        "the scans read different rows");
+    if (returnsRows()) {
+      push(spec.withOutputs(union(spec.outputs(), added.outputs())));
+      return added.outputs().stream().map(spec.outputs()::indexOf).toList();
+    }
+    List<AggregateCall> wanted = added.aggregates().orElseThrow().aggregates();
+    List<AggregateCall> all = union(spec.aggregates().orElseThrow().aggregates(), wanted);
+    aggregate(TikvAggregates.of(List.of(), all, spec.schema()));
+    return wanted.stream().map(all::indexOf).toList();
+  }
+
+  /** Removes the output, and the filters, whose Spark predicates are not always comparable. */
+  private static ScanSpec source(ScanSpec spec) {
+    return spec.withOutputs(List.of())
+        .withAggregates(Optional.empty())
+        .withFilters(TikvFilters.none());
+  }
+
+  private static <T> List<T> union(List<T> present, List<T> added) {
+    return Stream.concat(
+            present.stream(), added.stream().distinct().filter(each -> !present.contains(each)))
+        .toList();
   }
 
   /**

@@ -136,6 +136,11 @@ public final class TikvScan
     return new TikvScan(new RuntimeFilteredBatch(batch, filters), timestamp, rowLevel, notPushed);
   }
 
+  /** Returns a copy without join filters and without the reasons that EXPLAIN shows. */
+  public TikvScan plain() {
+    return new TikvScan(new RuntimeFilteredBatch(batch, List.of()), timestamp, rowLevel, List.of());
+  }
+
   /** Returns a builder for pushing more operators into this scan. */
   public ScanRewrite rewrite() {
     return new ScanRewrite(this, batch.spec(), notPushed);

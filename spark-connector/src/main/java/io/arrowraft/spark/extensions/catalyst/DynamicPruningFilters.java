@@ -38,7 +38,7 @@ public final class DynamicPruningFilters {
         : filter;
   }
 
-  private static boolean readsOnlyTikvScans(LogicalPlan plan) {
+  public static boolean readsOnlyTikvScans(LogicalPlan plan) {
     return Trees.list(plan.collectLeaves()).stream()
         .allMatch(leaf -> ScanRelations.scanOf(leaf).isPresent());
   }

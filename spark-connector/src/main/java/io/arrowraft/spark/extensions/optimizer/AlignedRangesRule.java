@@ -17,6 +17,7 @@ import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.TransformExpression;
 import org.apache.spark.sql.catalyst.planning.ExtractEquiJoinKeys;
 import org.apache.spark.sql.catalyst.plans.FullOuter$;
@@ -36,6 +37,7 @@ import org.apache.spark.sql.execution.LogicalRDD;
 import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
 import org.apache.spark.sql.execution.columnar.InMemoryRelation;
 import scala.Option;
+import scala.collection.immutable.Seq;
 
 /**
  * Removes the shuffle from joins and aggregations on a prefix of the primary key. The rule gives
@@ -43,7 +45,7 @@ import scala.Option;
  * then plans a storage-partitioned join, which needs no sort because each task is in key order.
  *
  * <p>The declared partitioning is true whichever operators Spark chooses, so a wrong prediction of
- * the join strategy does not affect the result.
+ * the join strategy does not affect the result. {@link SharedSubplans} keep their exchange.
  */
 public final class AlignedRangesRule extends Rule<LogicalPlan> {
   /** A scan whose leading primary key columns are exactly the given keys, in some order. */
@@ -51,7 +53,8 @@ public final class AlignedRangesRule extends Rule<LogicalPlan> {
 
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    LogicalPlan aligned = alignScans(plan);
+    // Subqueries are aligned with the whole query, when their copies elsewhere are known.
+    LogicalPlan aligned = plan instanceof Subquery ? plan : alignWithSubqueries(plan);
     return settingsAllowAlignment() && !SparkInternals.allowsKeySubsets(conf())
         ? aligned
         : aligned.transformUp(Trees.everywhere(AlignedRangesRule::hideStoredRanges));
@@ -95,30 +98,51 @@ public final class AlignedRangesRule extends Rule<LogicalPlan> {
             .anyMatch(transform -> transform.function() instanceof KeyRangeFunction);
   }
 
-  private LogicalPlan alignScans(LogicalPlan plan) {
+  private LogicalPlan alignWithSubqueries(LogicalPlan plan) {
+    SharedSubplans shared = new SharedSubplans(plan);
+    return alignScans(plan, shared)
+        .transformAllExpressionsWithSubqueries(
+            Trees.everywhere(
+                part ->
+                    part instanceof ScalarSubquery subquery
+                        ? subquery.withNewPlan(alignScans(subquery.plan(), shared))
+                        : part));
+  }
+
+  private LogicalPlan alignScans(LogicalPlan plan, SharedSubplans shared) {
     // Dynamic pruning reuses a broadcast only if its copy of the build side equals the original.
-    if ((plan instanceof Subquery subquery && subquery.correlated())
-        || DynamicPruningFilters.existIn(plan)
-        || plan.isStreaming()
-        || !settingsAllowAlignment()) {
+    if (DynamicPruningFilters.existIn(plan) || plan.isStreaming() || !settingsAllowAlignment()) {
       return plan;
     }
     IdentityHashMap<LogicalPlan, LogicalPlan> aligned = new IdentityHashMap<>();
     // Joins near the root come first, because they include the scans of the joins below them.
     for (Join join : Trees.nodes(plan, Join.class)) {
-      align(ofShuffledJoin(join), aligned);
+      align(ofShuffledJoin(join), join.children(), shared, aligned);
     }
     for (Aggregate aggregate : Trees.nodes(plan, Aggregate.class)) {
       for (Expression key : Trees.list(aggregate.groupingExpressions())) {
-        align(scans(List.of(key), aggregate.child()), aligned);
+        align(
+            scans(List.of(key), aggregate.child()), Trees.seq(List.of(aggregate)), shared, aligned);
       }
     }
     return plan.transformUp(Trees.everywhere(node -> aligned.getOrDefault(node, node)));
   }
 
+  /**
+   * @param shuffled the plans whose exchanges the alignment removes
+   */
   private static void align(
-      List<KeyedScan> scans, IdentityHashMap<LogicalPlan, LogicalPlan> aligned) {
-    if (scans.isEmpty() || scans.stream().anyMatch(each -> aligned.containsKey(each.relation()))) {
+      List<KeyedScan> scans,
+      Seq<LogicalPlan> shuffled,
+      SharedSubplans shared,
+      IdentityHashMap<LogicalPlan, LogicalPlan> aligned) {
+    if (scans.isEmpty()
+        || scans.stream()
+            .anyMatch(
+                each ->
+                    aligned.containsKey(each.relation())
+                        || shuffled.exists(
+                            input -> shared.around(each.scan(), input).isPresent()))) {
       return;
     }
     long group = NamedExpression.newExprId().id();
@@ -152,8 +176,8 @@ public final class AlignedRangesRule extends Rule<LogicalPlan> {
     var keys = ExtractEquiJoinKeys.unapply(join);
     if (keys.isEmpty()
         || !join.hint().equals(JoinHint.NONE())
-        || broadcastsLeft(join)
-        || broadcastsRight(join)) {
+        || Broadcasts.left(join)
+        || Broadcasts.right(join)) {
       return List.of();
     }
     // With this setting, Spark treats tasks that are partitioned by (k, n) as partitioned by n
@@ -170,20 +194,6 @@ public final class AlignedRangesRule extends Rule<LogicalPlan> {
     return right.isEmpty() || !left.get(0).order().equals(right.get(0).order())
         ? List.of()
         : Stream.concat(left.stream(), right.stream()).toList();
-  }
-
-  private boolean broadcastsLeft(Join join) {
-    return (join.joinType() instanceof InnerLike || join.joinType() instanceof RightOuter$)
-        && isSmall(join.left());
-  }
-
-  private boolean broadcastsRight(Join join) {
-    return !(join.joinType() instanceof FullOuter$ || join.joinType() instanceof RightOuter$)
-        && isSmall(join.right());
-  }
-
-  private boolean isSmall(LogicalPlan side) {
-    return side.stats().sizeInBytes().doubleValue() <= conf().autoBroadcastJoinThreshold();
   }
 
   /**
@@ -230,7 +240,7 @@ public final class AlignedRangesRule extends Rule<LogicalPlan> {
     var equal = ExtractEquiJoinKeys.unapply(join);
     List<KeyedScan> own = preserved ? scans(keys, isLeft ? join.left() : join.right()) : List.of();
     // Adaptive execution in Spark 4.1 fails on a broadcast below a storage-partitioned join.
-    if (own.isEmpty() || broadcastsLeft(join) || broadcastsRight(join)) {
+    if (own.isEmpty() || Broadcasts.left(join) || Broadcasts.right(join)) {
       return List.of();
     }
     if (equal.isEmpty() || !join.hint().equals(JoinHint.NONE())) {

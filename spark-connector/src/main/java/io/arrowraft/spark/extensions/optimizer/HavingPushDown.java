@@ -8,7 +8,6 @@ import io.arrowraft.spark.shared.pushdown.NotPushableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BloomFilterMightContain;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -53,7 +52,7 @@ final class HavingPushDown {
       try {
         pushed.add(
             new CatalystExpressions(input, scan.calls())
-                .translate(ofOneRow(inlined(conjunct, aggregate))));
+                .translate(ofOneRow(Trees.inlined(conjunct, aggregate))));
       } catch (NotPushableException why) {
         scan.explain("HAVING " + Trees.sql(conjunct), why);
       }
@@ -95,22 +94,6 @@ final class HavingPushDown {
     return key instanceof Attribute column && input.aliases().containsKey(column.exprId())
         ? unaliased(input.aliases().get(column.exprId()), input)
         : key;
-  }
-
-  /** Replaces the aggregation's output columns with the expressions that compute them. */
-  private static Expression inlined(Expression condition, Aggregate aggregate) {
-    return condition.transformUp(
-        Trees.everywhere(
-            node -> {
-              int index =
-                  node instanceof Attribute
-                      ? Trees.indexOf(node, Trees.list(aggregate.output()))
-                      : -1;
-              return index >= 0
-                      && aggregate.aggregateExpressions().apply(index) instanceof Alias alias
-                  ? alias.child()
-                  : node;
-            }));
   }
 
   /** Replaces each aggregate function with its result for a single row. */

@@ -9,19 +9,21 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruningSubquery;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.internal.SQLConf;
 
 /**
@@ -33,32 +35,42 @@ import org.apache.spark.sql.internal.SQLConf;
  * from the join's broadcast, if there is one, through Spark's dynamic pruning. If a small side
  * cannot be broadcast, like the source of a {@code MERGE} that inserts rows, it runs a second time,
  * provided that it is repeatable.
+ *
+ * <p>A join does not filter the scans of a {@link SharedSubplans shared subplan} below it, unless
+ * that reduces the subplan to a few key lookups.
  */
 public final class JoinKeysRule extends Rule<LogicalPlan> {
+  /** Looking up one key for this many rows of a table costs little compared with scanning it. */
+  private static final int ROWS_PER_LOOKUP = 1_000;
+
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    List<Join> joins = Trees.nodes(plan, Join.class);
-    if (joins.isEmpty() || (plan instanceof Subquery subquery && subquery.correlated())) {
-      return plan;
-    }
-    Rewrite rewrite = new Rewrite(plan, conf());
-    joins.forEach(join -> EquiJoin.of(join).forEach(rewrite::consider));
+    // Subqueries are filtered with the whole query, when their copies elsewhere are known.
+    return plan instanceof Subquery || !plan.containsPattern(TreePattern.JOIN())
+        ? plan
+        : filtered(plan, new SharedSubplans(plan), conf());
+  }
+
+  private static LogicalPlan filtered(LogicalPlan plan, SharedSubplans shared, SQLConf settings) {
+    Rewrite rewrite = new Rewrite(plan, shared, settings);
+    Trees.nodes(plan, Join.class).forEach(join -> EquiJoin.of(join).forEach(rewrite::consider));
     rewrite.transfer.choose();
     return rewrite.apply(plan);
   }
 
   private static final class Rewrite {
+    private final SharedSubplans shared;
     private final SQLConf settings;
     private final KeyTransfer transfer = new KeyTransfer();
     private final IdentityHashMap<TikvScan, Integer> uses = new IdentityHashMap<>();
     private final IdentityHashMap<TikvScan, List<Expression>> prunings = new IdentityHashMap<>();
     private final Set<ExprId> pruned = new HashSet<>();
+    private final Set<ExprId> unwantedPrunings = new HashSet<>();
 
-    Rewrite(LogicalPlan plan, SQLConf settings) {
+    Rewrite(LogicalPlan plan, SharedSubplans shared, SQLConf settings) {
+      this.shared = shared;
       this.settings = settings;
-      for (LogicalPlan leaf : Trees.list(plan.collectLeaves())) {
-        ScanRelations.scanOf(leaf).ifPresent(scan -> uses.merge(scan, 1, Integer::sum));
-      }
+      ScanRelations.scansOf(plan).forEach(scan -> uses.merge(scan, 1, Integer::sum));
       for (Filter filter : Trees.nodes(plan, Filter.class)) {
         for (var pruning : Trees.nodes(filter.condition(), DynamicPruningSubquery.class)) {
           Trees.nodes(pruning.pruningKey(), Attribute.class)
@@ -68,14 +80,23 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
     }
 
     void consider(EquiJoin join) {
+      findPruningsOfCopies(join);
       for (int key = 0; key < join.probeKeys().size(); key++) {
         List<KeyLineage.Origin> sources = KeyLineage.of(join.buildKeys().get(key), join.build());
         for (KeyLineage.Origin target : KeyLineage.of(join.probeKeys().get(key), join.probe())) {
           if (uses.get(target.scan()) > 1) {
             continue; // another use of the scan may need all rows
           }
-          sources.forEach(source -> transfer.allow(source, target));
+          Optional<LogicalPlan> copy = shared.around(target.scan(), join.probe());
+          for (KeyLineage.Origin source : sources) {
+            boolean applied = copy.isEmpty() || outweighsReuse(source, target, copy.get());
+            // In a copy with several scans, narrowed keys would reach the other scans.
+            if (applied || copy.get().collectLeaves().size() == 1) {
+              transfer.allow(source, target, applied);
+            }
+          }
           if (sources.isEmpty()
+              && copy.isEmpty()
               && mayPrune(join, key, target)
               && pruned.add(target.attribute().exprId())) {
             prunings
@@ -84,6 +105,28 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
           }
         }
       }
+    }
+
+    /** Finds the dynamic pruning filters that a join already has on a shared subplan. */
+    private void findPruningsOfCopies(EquiJoin join) {
+      for (Filter filter : Trees.nodes(join.probe(), Filter.class)) {
+        for (var pruning : Trees.expressions(filter, DynamicPruningSubquery.class)) {
+          if (Trees.list(pruning.buildKeys()).equals(join.buildKeys())
+              && ScanRelations.scansOf(filter).stream()
+                  .anyMatch(scan -> shared.around(scan, join.probe()).isPresent())) {
+            unwantedPrunings.add(pruning.exprId());
+          }
+        }
+      }
+    }
+
+    /** Returns whether the keys turn the largest scan of a shared subplan into few lookups. */
+    private static boolean outweighsReuse(
+        KeyLineage.Origin source, KeyLineage.Origin target, LogicalPlan copy) {
+      long rows = target.scan().estimateRowsRead();
+      return target.leadsKey()
+          && source.scan().estimateRowsSent(Long.MAX_VALUE) <= rows / ROWS_PER_LOOKUP
+          && ScanRelations.scansOf(copy).stream().allMatch(scan -> scan.estimateRowsRead() <= rows);
     }
 
     private boolean mayPrune(EquiJoin join, int key, KeyLineage.Origin target) {
@@ -96,7 +139,7 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
           && !DynamicPruningFilters.existIn(build)
           && build.deterministic()
           && Trees.nodes(build, CTERelationRef.class).isEmpty()
-          && build.stats().sizeInBytes().doubleValue() <= settings.autoBroadcastJoinThreshold();
+          && Broadcasts.isSmall(build);
     }
 
     private static Expression pruning(EquiJoin join, int key, KeyLineage.Origin target) {
@@ -116,7 +159,9 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
     }
 
     private LogicalPlan withPrunings(LogicalPlan node) {
-      return Trees.filter(ScanRelations.scanOf(node).map(prunings::get).orElse(List.of()), node);
+      return Trees.filter(
+          ScanRelations.scanOf(node).map(prunings::get).orElse(List.of()),
+          DynamicPruningFilters.without(node, each -> unwantedPrunings.contains(each.exprId())));
     }
 
     /**
@@ -125,17 +170,23 @@ public final class JoinKeysRule extends Rule<LogicalPlan> {
      * original.
      */
     private LogicalPlan withJoinFilters(LogicalPlan plan) {
-      UnaryOperator<Expression> inPrunings =
-          part ->
-              part instanceof DynamicPruningSubquery pruning
-                  ? pruning.withNewPlan(withJoinFilters(pruning.plan()))
-                  : part;
+
       return plan.transformUp(
           Trees.everywhere(
               node ->
                   ScanRelations.scanOf(node)
                       .map(scan -> ScanRelations.withScan(node, transfer.filtered(scan)))
-                      .orElseGet(() -> node.transformExpressionsUp(Trees.everywhere(inPrunings)))));
+                      .orElseGet(
+                          () -> node.transformExpressionsUp(Trees.everywhere(this::inSubquery)))));
+    }
+
+    private Expression inSubquery(Expression part) {
+      if (part instanceof DynamicPruningSubquery pruning) {
+        return pruning.withNewPlan(withJoinFilters(pruning.plan()));
+      }
+      return part instanceof SubqueryExpression subquery && !subquery.isCorrelated()
+          ? subquery.withNewPlan(filtered(subquery.plan(), shared, settings))
+          : part;
     }
   }
 }

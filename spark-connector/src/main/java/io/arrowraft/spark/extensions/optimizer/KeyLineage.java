@@ -9,6 +9,7 @@ import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.planning.ExtractEquiJoinKeys;
 import org.apache.spark.sql.catalyst.plans.FullOuter$;
 import org.apache.spark.sql.catalyst.plans.InnerLike;
 import org.apache.spark.sql.catalyst.plans.JoinType;
@@ -44,7 +45,12 @@ public final class KeyLineage {
    *
    * @param position the column's position in the scanned table
    */
-  public record Origin(TikvScan scan, Attribute attribute, int position) {}
+  public record Origin(TikvScan scan, Attribute attribute, int position) {
+    /** Returns whether the column is the first of its table's key. */
+    boolean leadsKey() {
+      return scan.schema().keyColumns().indexOf(scan.schema().columns().get(position)) == 0;
+    }
+  }
 
   /** Returns the origins of an expression over the output of a plan. */
   public static List<Origin> of(Expression key, LogicalPlan plan) {
@@ -60,6 +66,19 @@ public final class KeyLineage {
                 .allMatch(each -> each.deterministic() || MergePlans.numbersTargetRows(each, plan))
         ? ofOutput(index, plan)
         : List.of();
+  }
+
+  /** Returns the origins of the keys that a join of any type equates with a column. */
+  static List<Origin> joinedWith(Attribute column, Join join) {
+    var keys = ExtractEquiJoinKeys.unapply(join);
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    int left = Trees.indexOf(column, Trees.list(keys.get()._2()));
+    int right = Trees.indexOf(column, Trees.list(keys.get()._3()));
+    return left >= 0
+        ? of(keys.get()._3().apply(left), join.right())
+        : right >= 0 ? of(keys.get()._2().apply(right), join.left()) : List.of();
   }
 
   private static boolean widens(Cast cast) {

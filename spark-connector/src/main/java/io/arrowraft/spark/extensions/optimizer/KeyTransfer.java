@@ -31,7 +31,7 @@ final class KeyTransfer {
    */
   private static final int FILTERS_PER_SCAN = 3;
 
-  private record Edge(Node source, int from, int to) {}
+  private record Edge(Node source, int from, int to, boolean applied) {}
 
   private static final class Node {
     final TikvScan scan;
@@ -40,6 +40,9 @@ final class KeyTransfer {
 
     /** The scan with its join filters, or null until they are chosen. */
     TikvScan filtered;
+
+    /** The scan with only the filters that also apply to the rows that it returns to Spark. */
+    TikvScan planned;
 
     Node(TikvScan scan) {
       this.scan = scan;
@@ -50,10 +53,16 @@ final class KeyTransfer {
   private final List<Node> open = new ArrayList<>();
   private final List<Node> processed = new ArrayList<>();
 
-  /** Records that rows of {@code target} are needed only if {@code source} has their key. */
-  void allow(KeyLineage.Origin source, KeyLineage.Origin target) {
+  /**
+   * Records that rows of {@code target} are needed only if {@code source} has their key.
+   *
+   * @param applied false if the filter may only narrow the keys that the target sends
+   */
+  void allow(KeyLineage.Origin source, KeyLineage.Origin target, boolean applied) {
     Node sender = node(source.scan());
-    node(target.scan()).incoming.add(new Edge(sender, source.position(), target.position()));
+    node(target.scan())
+        .incoming
+        .add(new Edge(sender, source.position(), target.position(), applied));
   }
 
   private Node node(TikvScan scan) {
@@ -76,8 +85,11 @@ final class KeyTransfer {
     while (!open.isEmpty()) {
       Node smallest = Collections.min(open, order);
       Node next = aggregationToFilter(smallest).orElse(smallest);
-      next.filtered =
-          next.scan.filteredBy(worthwhile(next).stream().map(KeyTransfer::filter).toList());
+      List<Edge> edges = worthwhile(next);
+      next.filtered = next.scan.filteredBy(edges.stream().map(KeyTransfer::filter).toList());
+      next.planned =
+          next.scan.filteredBy(
+              edges.stream().filter(Edge::applied).map(KeyTransfer::filter).toList());
       open.remove(next);
       processed.add(next);
     }
@@ -127,7 +139,7 @@ final class KeyTransfer {
    */
   TikvScan filtered(TikvScan scan) {
     return nodes.containsKey(scan) && scan.joinSide().isWorthFiltering()
-        ? nodes.get(scan).filtered
+        ? nodes.get(scan).planned
         : scan;
   }
 }

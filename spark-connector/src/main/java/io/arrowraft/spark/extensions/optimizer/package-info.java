@@ -11,6 +11,8 @@
  *       fields that only a pushed filter needed.
  *   <li>{@code VariantExtractionRule} replaces the variants that scans return with the parts that
  *       Spark needs.
+ *   <li>{@code MergeSubqueriesRule} lets scalar subqueries over the same rows share a scan. {@code
+ *       EagerAggregationRule} pushes partial aggregates below joins.
  *   <li>{@code JoinKeysRule} filters one side of a join by the keys of the other, using {@code
  *       KeyLineage} and {@code KeyTransfer}. {@code NestedPruningRule} keeps such filters from
  *       growing the plan exponentially.
@@ -25,6 +27,7 @@
  * <ol>
  *   <li>No query result depends on these rules.
  *   <li>Each rule reaches a fixed point, because Spark repeats it until the plan stops changing.
+ *   <li>The copies of a subplan whose exchange Spark reuses stay equal ({@code SharedSubplans}).
  * </ol>
  *
  * <p>Threading: rules run on the thread that plans a query and keep no per-query state.

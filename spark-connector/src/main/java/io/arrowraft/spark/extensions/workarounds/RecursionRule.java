@@ -18,7 +18,7 @@ public final class RecursionRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     return DynamicPruningFilters.existIn(plan)
-        ? plan.transformUp(
+        ? plan.transformUpWithSubqueries(
             Trees.everywhere(node -> node instanceof UnionLoop ? unpruned(node) : node))
         : plan;
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.shared.catalyst;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
+import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
@@ -48,6 +50,28 @@ public final class Trees {
     return Stream.concat(Stream.of(plan), list(plan.subqueriesAll()).stream())
         .flatMap(tree -> nodes(tree, kind).stream())
         .toList();
+  }
+
+  /** Returns the expressions of the given class in one node of a plan, including nested ones. */
+  public static <T> List<T> expressions(LogicalPlan node, Class<T> kind) {
+    return list(node.expressions()).stream().flatMap(each -> nodes(each, kind).stream()).toList();
+  }
+
+  /** Replaces the columns that a node computes with the expressions that compute them. */
+  public static Expression inlined(Expression value, LogicalPlan node) {
+    Map<ExprId, Expression> computed = new HashMap<>();
+    expressions(node, Alias.class).forEach(alias -> computed.put(alias.exprId(), alias.child()));
+    return replaced(value, computed);
+  }
+
+  /** Replaces the columns that have the given ids. */
+  public static Expression replaced(Expression value, Map<ExprId, Expression> columns) {
+    return value.transformUp(
+        everywhere(
+            part ->
+                part instanceof Attribute column
+                    ? columns.getOrDefault(column.exprId(), part)
+                    : part));
   }
 
   /** Returns the index of the first semantically equal expression in the list, or -1. */
@@ -114,6 +138,12 @@ public final class Trees {
         column.qualifier(),
         Option.apply(column.metadata()),
         seq(List.of()));
+  }
+
+  /** Creates an alias with a new expression id. */
+  public static Alias alias(Expression value, String name) {
+    return new Alias(
+        value, name, NamedExpression.newExprId(), seq(List.of()), Option.empty(), seq(List.of()));
   }
 
   /** Creates an attribute with a new expression id. */

@@ -85,6 +85,64 @@ class JoinKeysRuleTest extends RuleTestBase {
     assertThat(scanOf("lines", plan).contains(FILTER)).isEqualTo(filtered);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SELECT * FROM t a JOIN $few c ON a.k = c.id JOIN t b ON a.s = b.s                  | 10MB
+          SELECT * FROM t JOIN $few c ON k = c.id WHERE s + id > (SELECT max(s + k) FROM t)  | 10MB
+          SELECT * FROM t WHERE s + k > (SELECT max(s) FROM t JOIN $few c ON k = c.id)       | 10MB
+          SELECT s FROM t JOIN range(3) ON k = id UNION ALL SELECT s + k FROM t              | 10MB
+          SELECT s FROM t JOIN customers ON k = id UNION ALL SELECT s + k FROM t             | -1
+          """)
+  void keepsCopiesOfAnAggregationEqual(String query, String broadcastThreshold) {
+    session.conf().set("spark.sql.autoBroadcastJoinThreshold", broadcastThreshold);
+    String totals = "WITH t AS (SELECT order_id k, count(pieces) s FROM lines GROUP BY order_id) ";
+
+    assertThat(scansThatRun("lines", totals + query.replace("$few", FEW))).hasSize(1);
+  }
+
+  @Test
+  void removesSparksDynamicPruningFromASharedBroadcast() {
+    String join = "SELECT price FROM lines JOIN customers c ON order_id = c.id";
+    String sql =
+        join
+            + " JOIN (SELECT id + 1 k FROM range(9) WHERE id % 2 = 0) ON c.id = k UNION ALL "
+            + join;
+
+    assertThat(prunings(input(sql)))
+        .anyMatch(pruning -> Trees.sql(pruning.pruningKey()).equals("id"));
+    assertThat(scansThatRun("customers", sql)).hasSize(1);
+  }
+
+  @Test
+  void passesKeysThroughASharedBroadcastWithoutFilteringIt() {
+    String sql =
+        """
+        SELECT price FROM lines JOIN customers c ON order_id = c.id JOIN large g ON c.id = g.id AND big > 0
+        UNION ALL SELECT tax FROM lines JOIN customers c ON line = c.id""";
+
+    assertThat(scansThatRun("customers", sql))
+        .singleElement()
+        .asString()
+        .doesNotContain("join filters");
+    assertThat(scansThatRun("lines", sql))
+        .anyMatch(scan -> scan.contains("order_id IN shop.customers.id"));
+  }
+
+  @Test
+  void filtersACopyIfOnlyFewKeysAreLookedUp() {
+    String sql =
+        """
+        WITH t AS (SELECT order_id k, count(pieces) s FROM lines GROUP BY order_id)
+        SELECT s FROM t JOIN large ON k = id AND amount > 0 AND id < 9 AND big = 1 UNION ALL SELECT s + k FROM t""";
+
+    assertThat(scansThatRun("lines", sql))
+        .hasSize(2)
+        .anyMatch(scan -> scan.contains("join filters"));
+  }
+
   @Test
   void doesNotFilterScanWithFewerRowsThanMinimum() {
     option("pushdown.join-keys.rows.min", "1000000");

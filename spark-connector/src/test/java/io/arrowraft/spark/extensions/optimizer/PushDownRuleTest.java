@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.RuleTestBase;
 import io.arrowraft.spark.shared.catalyst.Trees;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.classic.SparkSession;
+import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -117,6 +121,41 @@ class PushDownRuleTest extends RuleTestBase {
           """)
   void explainShowsWhyAggregateWasNotPushedDown(String query, String reason) {
     assertThat(scanOf("lines", pushed("SELECT " + query))).contains("pushed aggregates=[]", reason);
+  }
+
+  @Test
+  void scalarSubqueriesOverTheSameRowsShareAScan() {
+    String sql =
+        """
+        SELECT (SELECT count(*) FROM lines WHERE line = 1), (SELECT avg(price) FROM lines WHERE line = 1),
+          (SELECT count(*) FILTER (WHERE tax > 0) + 1 FROM lines WHERE line = 1),
+          (SELECT count(*) FROM lines WHERE line = 2), (SELECT count(DISTINCT tax) FROM lines WHERE line = 2),
+          (SELECT max(sin(tax)) FROM lines), (SELECT min(sin(tax) * pieces) FROM lines)""";
+
+    assertThat(scansThatRun("lines", sql))
+        .hasSize(4)
+        .filteredOn(scan -> scan.contains("pushed aggregates=[],"))
+        .hasSize(1);
+    applied(new MergeSubqueriesRule(), pushed(sql));
+    session.conf().set("spark.sql.shuffle.partitions", 1);
+    List<Row> merged = session.sql(sql).collectAsList();
+    session.conf().set("spark.sql.optimizer.excludedRules", MergeSubqueriesRule.class.getName());
+    assertThat(scansThatRun("lines", sql)).hasSize(7);
+    assertThat(merged).isEqualTo(session.sql(sql).collectAsList());
+  }
+
+  @Test
+  void doesNotMergeSubqueriesThatNarrowTheKeyRange() {
+    option("pushdown.join-keys.rows.min", "0");
+    session.conf().set("spark.sql.adaptive.enabled", false);
+    Dataset<Row> query =
+        session.sql(
+            "SELECT line FROM lines WHERE order_id BETWEEN (SELECT min(id) FROM large) AND (SELECT max(id) FROM large)");
+
+    assertThat(query.collectAsList()).hasSize(80);
+    assertThat(Trees.nodes(query.queryExecution().executedPlan(), BatchScanExec.class))
+        .map(scan -> scan.metrics().apply("rowsScanned").value())
+        .containsExactly(80L);
   }
 
   @Test

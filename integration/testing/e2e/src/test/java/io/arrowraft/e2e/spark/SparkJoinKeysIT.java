@@ -116,6 +116,15 @@ class SparkJoinKeysIT extends SparkClusterTestBase {
     assertThat(query.collectAsList()).hasSizeGreaterThan(1);
   }
 
+  @Test
+  void supportsJoinsInARecursiveSubquery() {
+    checked(
+        """
+        SELECT (WITH RECURSIVE r(v) AS (
+          SELECT o_orderkey FROM orders JOIN range(3) ON o_orderkey = id UNION ALL SELECT v + 1 FROM r WHERE v < 3)
+        SELECT count(*) FROM r)""");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"true", "false"})
   void takesKeysOfLocalDataFromBroadcast(String adaptive) {
