@@ -3,10 +3,13 @@ package io.arrowraft.spark;
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.connection.ClusterStatistics;
+import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Fake statistics that use only reported region sizes, without counting rows or persisting
@@ -34,7 +37,22 @@ final class ReportedStatistics implements ClusterStatistics {
   }
 
   @Override
-  public void save(TableSchema table, TableStatistics found) {
-    throw new UnsupportedOperationException("keep");
+  public void prefetch(long tableId) {}
+
+  @Override
+  public Optional<RangeSize> analyzedSize(long tableId) {
+    return Optional.empty();
   }
+
+  @Override
+  public void discardCounts(long tableId) {}
+
+  @Override
+  public void analyze(TableSchema table, List<Column> columns, TikvReadOptions options) {
+    throw new UnsupportedOperationException("analyze");
+  }
+
+  @Override
+  public void analyzeLater(
+      TableSchema table, List<Column> columns, long rows, TikvReadOptions options) {}
 }

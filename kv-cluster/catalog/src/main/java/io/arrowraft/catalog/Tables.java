@@ -232,6 +232,23 @@ public final class Tables {
     return SchemaRecords.get(reader, name);
   }
 
+  /**
+   * Returns a table's newest schema, usually with one request. Unlike {@link #open}, it acquires no
+   * lease. Fails with {@link ErrorCode#UNKNOWN_TABLE} if the table does not exist.
+   */
+  public CompletableFuture<TableSchema> latestSchema(TableName name) {
+    reclaims.watch();
+    return transactions
+        .getLatest(MetaKeys.table(name), "")
+        .thenCompose(
+            latest ->
+                latest.isKnown()
+                    ? CompletableFuture.completedFuture(
+                        SchemaRecords.decode(
+                            name, latest.value().orElseThrow(() -> SchemaRecords.unknown(name))))
+                    : now().thenCompose(snapshot -> schema(snapshot, name)));
+  }
+
   /** Lists all tables except temporary ones, sorted by name. */
   public CompletableFuture<List<TableName>> tables() {
     return now()

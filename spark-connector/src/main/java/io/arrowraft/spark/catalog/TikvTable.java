@@ -18,7 +18,6 @@ import io.arrowraft.spark.shared.ddl.StreamTables;
 import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.spark.shared.pushdown.HiddenColumn;
 import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.spark.statistics.analyze.AnalyzableTable;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.spark.write.SinkMetrics;
 import io.arrowraft.spark.write.TikvRowLevelOperation;
@@ -64,7 +63,6 @@ public class TikvTable
         SupportsRowLevelOperations,
         SupportsMetadataColumns,
         ReportsSinkMetrics,
-        AnalyzableTable,
         PartitionedTable,
         IndexedTable {
   /** Supported operations. Spark rejects all others before accessing the table. */
@@ -89,7 +87,8 @@ public class TikvTable
   /**
    * Creates a table.
    *
-   * @param timeTravel the timestamp of the query's time travel clause, or empty if there is none
+   * @param timeTravel the timestamp of the query's time travel clause, or empty if there is none.
+   *     It must not be in the future, and {@code schema} must be valid at it
    */
   public static TikvTable of(
       TikvCluster cluster,
@@ -166,13 +165,11 @@ public class TikvTable
     return writing == null ? this : of(cluster, schema, catalogOptions, timeTravel);
   }
 
-  @Override
-  public AnalyzableTable asOf(long timestamp) {
-    return of(
-        cluster,
-        cluster.schemaAt(schema.tableName(), timestamp),
-        catalogOptions,
-        OptionalLong.of(timestamp));
+  /** Collects and stores the statistics of some columns, and the row count. */
+  public void analyze(List<io.arrowraft.table.Column> columns) {
+    cluster
+        .statistics()
+        .analyze(schema, columns, TikvReadOptions.of(options(CaseInsensitiveStringMap.empty())));
   }
 
   @Override
@@ -234,9 +231,16 @@ public class TikvTable
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap relationOptions) {
     TikvReadOptions options = TikvReadOptions.of(options(relationOptions));
-    QueryTimestamp timestamp = timestamp(cluster, timeTravel, options, relationOptions);
+    QueryTimestamp timestamp =
+        timeTravel.isPresent()
+            ? QueryTimestamp.past(cluster, timeTravel.getAsLong())
+            : timestamp(cluster, timeTravel, options, relationOptions);
     TikvScanBuilder builder =
-        new TikvScanBuilder(cluster, schemaAt(timestamp.value()), options, timestamp);
+        new TikvScanBuilder(
+            cluster,
+            timeTravel.isPresent() ? schema : schemaAt(timestamp.value()),
+            options,
+            timestamp);
     return cluster.host().acceptsSparkAggregates() ? builder : builder.decliningAggregations();
   }
 

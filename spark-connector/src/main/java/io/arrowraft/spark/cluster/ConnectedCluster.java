@@ -3,7 +3,6 @@ package io.arrowraft.spark.cluster;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.change.SchemaJob;
 import io.arrowraft.catalog.name.CatalogNames;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
@@ -26,6 +25,7 @@ import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.spark.cluster.connection.ClusterHistory;
 import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.KeyValueSource;
+import io.arrowraft.spark.cluster.connection.RangeSizes;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.cluster.connection.SparkCallers;
 import io.arrowraft.spark.cluster.connection.StoredHistory;
@@ -50,6 +50,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A {@link TikvCluster} that is reached through its placement driver addresses. Thread-safe. */
 public final class ConnectedCluster implements TikvCluster {
@@ -119,7 +120,7 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public Optional<TableSchema> table(TableName name) {
-    return found(client -> client.tables().open(name.toString()).thenApply(TableHandle::schema));
+    return found(client -> client.tables().latestSchema(name));
   }
 
   @Override
@@ -210,9 +211,22 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public List<RegionSlice> regions(List<KeyRange> ranges, ReplicaRouting routing) {
-    SharedClients.Connection connection = SharedClients.instance().to(location);
-    return ClusterFailures.translated(
-        () -> new RangeSizes(connection.client()).of(ranges, routing));
+    return requestRegions(ranges, routing).get();
+  }
+
+  /**
+   * Spark needs current regions, because it derives tasks and broadcasts from them. A host that
+   * reads each scan as one task uses them only for estimates, and its reader locates the regions
+   * itself.
+   */
+  @Override
+  public Supplier<List<RegionSlice>> requestRegions(List<KeyRange> ranges, ReplicaRouting routing) {
+    RangeSizes sizes = SharedClients.instance().to(location).regions();
+    CompletableFuture<List<RegionSlice>> regions =
+        host.regionsPerTask().isPresent()
+            ? sizes.recent(ranges, routing)
+            : sizes.current(ranges, routing);
+    return () -> call(client -> regions);
   }
 
   @Override

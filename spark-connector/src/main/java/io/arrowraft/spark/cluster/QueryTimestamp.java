@@ -56,6 +56,11 @@ public final class QueryTimestamp {
    */
   public static QueryTimestamp fixed(TikvCluster cluster, long timestamp) {
     awaitPast(cluster, timestamp);
+    return past(cluster, timestamp);
+  }
+
+  /** Like {@link #fixed}, for a timestamp that the cluster's clock is known to have passed. */
+  public static QueryTimestamp past(TikvCluster cluster, long timestamp) {
     return new QueryTimestamp(cluster, true, OptionalLong.of(timestamp));
   }
 

@@ -9,14 +9,19 @@ import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ClusterLocation;
+import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.spark.statistics.analyze.AnalyzedColumns;
 import io.arrowraft.spark.write.transaction.CommitMarker;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.TableRead;
 import io.arrowraft.spark.write.transaction.TaskWriter;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
@@ -38,6 +43,7 @@ public final class StagedRows implements AutoCloseable {
   private final TableStage stage;
   private Optional<TableRead> source = Optional.empty();
   private boolean mayReplace = true;
+  private Runnable onClose = () -> {};
 
   StagedRows(ClusterLocation location, TableStage stage) {
     this.location = location;
@@ -61,6 +67,24 @@ public final class StagedRows implements AutoCloseable {
    */
   public void seal(List<Long> runs) {
     await(stage.seal(runs));
+  }
+
+  /**
+   * Makes {@link #close} start to collect the statistics of a large table, which has no effect
+   * unless the rows have been published. Strings may be long, so they are left until a query reads
+   * them.
+   */
+  public void analyzeOnClose(long rows, TikvReadOptions options) {
+    if (rows >= TableStatistics.LARGE_ROWS) {
+      ClusterStatistics statistics = SharedClients.instance().to(location).statistics();
+      List<Column> columns =
+          schema().columns().stream()
+              .filter(
+                  column -> AnalyzedColumns.supports(column) && !column.type().isVariableLength())
+              .toList();
+      // A scan of chunks would request their build, and could evict chunks that queries use.
+      onClose = () -> statistics.analyzeLater(schema(), columns, rows, options.withColumnar(false));
+    }
   }
 
   /** Publishes the rows as a new table. Returns false if the name is taken. */
@@ -180,6 +204,7 @@ public final class StagedRows implements AutoCloseable {
    */
   @Override
   public void close() {
+    onClose.run();
     try {
       client.await(stage.release());
     } catch (ArrowraftException failure) {

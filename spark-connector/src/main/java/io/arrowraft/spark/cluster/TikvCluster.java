@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The cluster operations that the connector uses on the driver during planning. Calls block, with a
@@ -122,6 +123,12 @@ public interface TikvCluster {
 
   /** Returns the regions that overlap the ranges, in key order. */
   List<RegionSlice> regions(List<KeyRange> ranges, ReplicaRouting routing);
+
+  /** Starts {@link #regions} without waiting for it. The result waits for the response. */
+  default Supplier<List<RegionSlice>> requestRegions(
+      List<KeyRange> ranges, ReplicaRouting routing) {
+    return () -> regions(ranges, routing);
+  }
 
   /** Returns the regions that overlap the ranges, with the hosts of their leaders. */
   default List<RegionSlice> regions(List<KeyRange> ranges) {

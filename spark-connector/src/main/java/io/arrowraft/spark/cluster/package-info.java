@@ -13,7 +13,7 @@
  *       IdlePlans} protect it from garbage collection.
  *   <li>{@code ClusterCatalog} runs DDL operations, and starts imports ({@code StagedRows}, {@code
  *       ImportWriter}).
- *   <li>{@code RangeSizes} and {@code RowSizes} estimate sizes from region statistics.
+ *   <li>{@code RowSizes} estimates sizes from region statistics.
  * </ol>
  *
  * <p>Invariant: the GC safe point does not pass the timestamp of a running query.

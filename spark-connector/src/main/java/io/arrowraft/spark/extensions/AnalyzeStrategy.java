@@ -1,8 +1,9 @@
 package io.arrowraft.spark.extensions;
 
+import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.statistics.analyze.AnalyzableTable;
-import io.arrowraft.spark.statistics.analyze.TableAnalysis;
+import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.spark.statistics.analyze.AnalyzedColumns;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
 import org.apache.spark.sql.catalyst.plans.logical.AnalyzeColumn;
@@ -33,14 +34,13 @@ public final class AnalyzeStrategy extends SparkStrategy {
     return CollectionConverters.asScala(planned.stream().toList()).toList();
   }
 
-  private static Optional<AnalyzableTable> analyzableTable(LogicalPlan named) {
-    return named instanceof ResolvedTable resolved
-            && resolved.table() instanceof AnalyzableTable table
+  private static Optional<TikvTable> analyzableTable(LogicalPlan named) {
+    return named instanceof ResolvedTable resolved && resolved.table() instanceof TikvTable table
         ? Optional.of(table)
         : Optional.empty();
   }
 
-  private static void run(AnalyzableTable table, AnalyzeTable command) {
+  private static void run(TikvTable table, AnalyzeTable command) {
     if (!command.partitionSpec().isEmpty()) {
       throw TikvException.of(
           TikvException.Code.UNSUPPORTED,
@@ -48,21 +48,19 @@ public final class AnalyzeStrategy extends SparkStrategy {
               + table.name()
               + " has no statistics per partition. Run ANALYZE TABLE without the PARTITION clause.");
     }
-    if (command.noScan()) {
-      // Sizes are fetched from the stores for every query, so NOSCAN only needs to load statistics
-      // collected by other clients.
-      table.cluster().statistics().reload(table.tableSchema().tableId());
-    } else {
-      new TableAnalysis(table).analyzeKeyColumns();
+    // Sizes are fetched from the stores for every query, so NOSCAN only needs to load statistics
+    // collected by other clients.
+    TableStatistics known = table.cluster().statistics().reload(table.tableSchema().tableId());
+    if (!command.noScan()) {
+      table.analyze(AnalyzedColumns.byDefault(table.tableSchema(), known));
     }
   }
 
-  private static void run(AnalyzableTable table, AnalyzeColumn command) {
-    if (command.allColumns()) {
-      new TableAnalysis(table).analyzeAllColumns();
-    } else {
-      new TableAnalysis(table)
-          .analyzeColumns(CollectionConverters.asJava(command.columnNames().get()));
-    }
+  private static void run(TikvTable table, AnalyzeColumn command) {
+    table.analyze(
+        command.allColumns()
+            ? table.tableSchema().columns()
+            : AnalyzedColumns.named(
+                table.tableSchema(), CollectionConverters.asJava(command.columnNames().get())));
   }
 }

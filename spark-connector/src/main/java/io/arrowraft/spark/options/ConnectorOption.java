@@ -128,6 +128,12 @@ public enum ConnectorOption {
       true,
       "Whether the stores read and build column chunks. If `false`, scans read rows and"
           + " do not trigger chunk builds."),
+  AUTO_STATISTICS(
+      "statistics.auto",
+      Group.READ,
+      FLAG,
+      true,
+      "Whether the driver collects statistics in the background, after a bulk import and when a query finds them missing or outdated."),
   BATCH_ROWS(
       "batch.rows",
       Group.READ,

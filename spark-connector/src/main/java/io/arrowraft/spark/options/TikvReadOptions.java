@@ -34,6 +34,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param floatingSum whether stores may sum floating-point numbers, in which case rounding depends
  *     on region boundaries
  * @param columnar whether stores may read and build column chunks
+ * @param autoStatistics whether missing and outdated statistics are collected in the background
  * @param batchRows maximum number of rows in a batch
  * @param partitionBytes small adjacent regions share a task up to this size of the columns read
  * @param partitionByKey whether each listed value of the first key column gets its own task
@@ -58,6 +59,7 @@ public record TikvReadOptions(
     long headersRowsMin,
     boolean floatingSum,
     boolean columnar,
+    boolean autoStatistics,
     int batchRows,
     long partitionBytes,
     boolean partitionByKey,
@@ -116,6 +118,7 @@ public record TikvReadOptions(
         ConnectorOption.HEADERS_ROWS_MIN.number(options),
         ConnectorOption.FLOATING_SUM.flag(options),
         ConnectorOption.COLUMNAR.flag(options),
+        ConnectorOption.AUTO_STATISTICS.flag(options),
         (int) ConnectorOption.BATCH_ROWS.number(options),
         ConnectorOption.PARTITION_BYTES.number(options),
         ConnectorOption.PARTITION_BY_KEY.flag(options),

@@ -11,7 +11,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param upsert whether an appended row replaces an existing row with the same primary key
  * @param mayImport whether to use bulk import when the written rows will be the table's only rows
  * @param distribution how rows are distributed among tasks
- * @param hold how long a statement protects the versions that its conflict checks need
+ * @param read the options for reads of the written table
  * @param sequenceColumn the column of a stream that orders the versions of a key
  * @param acceptedBatch the micro-batch to write even though it does not follow the table's last one
  * @param mergeSchema whether the table gets the new columns and wider types of the written rows
@@ -23,7 +23,7 @@ public record TikvWriteOptions(
     boolean upsert,
     boolean mayImport,
     Mode distribution,
-    HoldTimes hold,
+    TikvReadOptions read,
     Optional<String> sequenceColumn,
     Optional<String> acceptedBatch,
     boolean mergeSchema,
@@ -48,6 +48,11 @@ public record TikvWriteOptions(
     NONE
   }
 
+  /** Returns how long a statement protects the versions that its conflict checks need. */
+  public HoldTimes hold() {
+    return read.hold();
+  }
+
   /** Returns whether the options restrict an overwrite to the partitions that it writes. */
   public static boolean overwritesPartitions(CaseInsensitiveStringMap options) {
     return ConnectorOption.PARTITION_OVERWRITE_MODE.isSet(options)
@@ -67,7 +72,7 @@ public record TikvWriteOptions(
         ConnectorOption.UPSERT.flag(options),
         ConnectorOption.IMPORT.flag(options),
         ConnectorOption.DISTRIBUTION.choice(options, Mode.class),
-        TikvReadOptions.of(options).hold(),
+        TikvReadOptions.of(options),
         ConnectorOption.SEQUENCE_COLUMN.find(options).map(String::trim),
         ConnectorOption.ACCEPT_BATCH.find(options).map(String::trim),
         ConnectorOption.MERGE_SCHEMA.flag(options),

@@ -20,6 +20,10 @@ import io.arrowraft.spark.read.columnar.BatchSource;
 import io.arrowraft.spark.read.columnar.ReadTask;
 import io.arrowraft.spark.shared.pushdown.JoinKeys;
 import io.arrowraft.spark.shared.pushdown.TikvSample;
+import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.spark.statistics.analyze.AnalyzedColumns;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -95,7 +99,46 @@ final class TikvBatch implements Batch {
   }
 
   FilteredRows filteredRows() {
-    return estimates.filtered(path, spec.sample().map(TikvSample::fraction).orElse(1.0));
+    FilteredRows filtered =
+        estimates.filtered(path, spec.sample().map(TikvSample::fraction).orElse(1.0));
+    if (path.isTable() && spec.limit().isEmpty() && rowsInRanges() >= TableStatistics.LARGE_ROWS) {
+      refreshStatistics(filtered);
+    }
+    return filtered;
+  }
+
+  /** Requests statistics for later queries, if those of the scanned columns are not current. */
+  private void refreshStatistics(FilteredRows filtered) {
+    TableSchema table = spec.schema();
+    List<Column> scanned =
+        request.plan().scan().columns().stream()
+            .flatMap(column -> table.columnById(column.columnId()).stream())
+            .distinct()
+            .toList();
+    // The analysis must not build more chunks than the query. Spark also estimates scans of all
+    // columns that never run.
+    boolean columnar =
+        spec.options().columnar()
+            && estimates.isWholeTable()
+            && scanned.size() < table.columns().size();
+    cluster
+        .statistics()
+        .analyzeLater(
+            table,
+            filtered
+                .statistics()
+                .staleAmong(
+                    scanned.stream().filter(AnalyzedColumns::supports).toList(),
+                    filtered.tableRows(),
+                    timestamp()),
+            filtered.tableRows(),
+            spec.options().withColumnar(columnar));
+  }
+
+  /** Starts the requests that planning will need, so that those of all scans run in parallel. */
+  void prefetch() {
+    lookups.prefetch(ranges, spec.options().routing());
+    estimates.prefetch(path);
   }
 
   long timestamp() {

@@ -254,10 +254,8 @@ public final class TikvScanBuilder
 
   @Override
   public Scan build() {
-    return new TikvScan(
-        new RuntimeFilteredBatch(new TikvBatch(cluster, spec, timestamp), List.of()),
-        timestamp,
-        rowLevel,
-        List.of());
+    TikvBatch batch = new TikvBatch(cluster, spec, timestamp);
+    batch.prefetch();
+    return new TikvScan(new RuntimeFilteredBatch(batch, List.of()), timestamp, rowLevel, List.of());
   }
 }

@@ -1,7 +1,9 @@
 package io.arrowraft.spark.statistics;
 
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.shared.pushdown.ValueRanges;
+import java.time.Duration;
 
 /**
  * The distribution of a column's values at the time it was analyzed.
@@ -25,12 +27,31 @@ public record ColumnDistribution(
    */
   private static final double GROWING_FRACTION = 0.1;
 
+  /** Updates need not change the row count, so a distribution also expires with age. */
+  private static final long AGE_MILLIS_MAX = Duration.ofHours(1).toMillis();
+
+  /** Limits how often a table that is being loaded is analyzed. */
+  private static final long AGE_MILLIS_MIN = Duration.ofMinutes(1).toMillis();
+
+  private static final double DRIFT_MAX = 0.2;
+
+  /** Returns whether the column should be analyzed again, given the table's size at a timestamp. */
+  boolean isStale(long rowsNow, long now) {
+    long age = Timestamps.physicalMillis(now) - Timestamps.physicalMillis(timestamp);
+    return age > (Math.abs(rowsNow - rows) > rows * DRIFT_MAX ? AGE_MILLIS_MIN : AGE_MILLIS_MAX);
+  }
+
   public double nullFraction() {
     return (double) nulls / rows;
   }
 
   /** Estimates the number of distinct values for the table's current row count. */
   public long distinctAmong(long rowsNow) {
+    return scaleDistinct(distinct, rows, rowsNow);
+  }
+
+  /** Extrapolates the distinct values of some rows to another number of rows. */
+  public static long scaleDistinct(long distinct, long rows, long rowsNow) {
     return distinct > rows * GROWING_FRACTION
         ? Math.round((double) distinct / rows * rowsNow)
         : Math.min(distinct, rowsNow);

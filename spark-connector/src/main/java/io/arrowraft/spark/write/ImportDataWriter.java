@@ -64,11 +64,13 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
 
     final Long[] runs;
     final UnsafeRow[] held;
+    final long rows;
     final long bytes;
 
-    private ImportCommitMessage(List<Long> runs, List<UnsafeRow> held, long bytes) {
+    private ImportCommitMessage(List<Long> runs, List<UnsafeRow> held, long rows, long bytes) {
       this.runs = runs.toArray(Long[]::new);
       this.held = held.toArray(UnsafeRow[]::new);
+      this.rows = rows;
       this.bytes = bytes;
     }
   }
@@ -118,8 +120,8 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
   @Override
   public ImportCommitMessage commit() {
     return writer == null
-        ? new ImportCommitMessage(List.of(), held, 0)
-        : new ImportCommitMessage(writer.finish(), List.of(), writer.bytesWritten());
+        ? new ImportCommitMessage(List.of(), held, 0, 0)
+        : new ImportCommitMessage(writer.finish(), List.of(), count, writer.bytesWritten());
   }
 
   /** Does nothing, because imported runs are ignored unless a commit message references them. */

@@ -4,6 +4,7 @@ import io.arrowraft.spark.cluster.IdempotentWrite;
 import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
@@ -50,6 +51,7 @@ public final class ImportWrite
   private final Optional<TikvBatchWrite> forFewRows;
   private final TargetReads targetReads;
   private final ReplaceWhere replaceWhere;
+  private final TikvReadOptions readOptions;
 
   /** Whether identical rows are written once, as an upsert does. */
   private final boolean distinct;
@@ -74,6 +76,7 @@ public final class ImportWrite
             ? WriteLayout.ofUpsertingImport(table, options.distribution())
             : WriteLayout.ofImport(table, options.distribution());
     this.stage = stage;
+    this.readOptions = options.read();
     this.publish = publish;
     this.forFewRows = forFewRows;
     this.replaceWhere = ReplaceWhere.of(table, options);
@@ -191,6 +194,7 @@ public final class ImportWrite
     }
     bytes = commitMessages.stream().mapToLong(each -> each.bytes).sum();
     staged.seal(commitMessages.stream().flatMap(each -> Arrays.stream(each.runs)).toList());
+    staged.analyzeOnClose(commitMessages.stream().mapToLong(each -> each.rows).sum(), readOptions);
     publish.accept(staged);
   }
 

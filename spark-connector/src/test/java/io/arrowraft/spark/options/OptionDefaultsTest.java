@@ -36,6 +36,7 @@ class OptionDefaultsTest {
           new Option("pushdown.floating-sum", "false", "true"),
           new Option("columnar", "true", "false"),
           new Option("columnar.headers.rows.min", "65536", "1"),
+          new Option("statistics.auto", "true", "false"),
           new Option("batch.rows", "4096", "1"),
           new Option("partition.bytes", "67108864", "1"),
           new Option("partition.by-key", "false", "true"),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.spark.shared.pushdown.KeyDatums;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
@@ -93,6 +94,20 @@ class SelectivityTest {
             LongStream.of(5_000, 11_000, 12_000, 30_000)
                 .map(now -> STATISTICS.scaledTo(new RangeSize(now, 100 * now, false)).rows()))
         .containsExactly(5_000L, 10_000L, 10_000L, 28_000L);
+  }
+
+  @Test
+  void columnIsStaleIfMissingOrOldOrIfTheTableSizeHasDrifted() {
+    assertThat(TableStatistics.NONE.staleAmong(TABLE.columns(), 10_000, 1)).hasSize(1);
+    assertThat(List.of(isStale(11_000, 3_000), isStale(20_000, 30))).containsOnly(false);
+    assertThat(List.of(isStale(10_000, 4_000), isStale(13_000, 90), isStale(7_000, 90)))
+        .containsOnly(true);
+  }
+
+  private static boolean isStale(long rows, long seconds) {
+    return !STATISTICS
+        .staleAmong(TABLE.columns(), rows, Timestamp.of(seconds * 1_000, 0).value())
+        .isEmpty();
   }
 
   @Test

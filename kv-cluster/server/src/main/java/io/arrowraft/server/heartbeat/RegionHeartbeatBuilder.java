@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * the region's event loop.
  */
 public final class RegionHeartbeatBuilder {
+  /** Planners rely on reported sizes, so this much growth is reported without delay. */
+  private static final long UNREPORTED_BYTES_MAX = 4L << 20;
+
   private final Replica peer;
   private final TimeSource time;
   private final Supplier<Duration> downAfter;
@@ -33,6 +36,8 @@ public final class RegionHeartbeatBuilder {
 
   /** Wall-clock time of the last heartbeat; 0 before the first. */
   private long reportedAtSeconds;
+
+  private long reportedBytes;
 
   /**
    * The unhealthy peers of a region.
@@ -88,6 +93,7 @@ public final class RegionHeartbeatBuilder {
             .setApproximateSize(Math.max(1, peer.counts().bytes()))
             .setApproximateKeys(peer.counts().keys());
     reportedAtSeconds = wallSeconds;
+    reportedBytes = peer.counts().bytes();
     for (long down : unhealthy.down()) {
       peer.peerById(down).ifPresent(known -> report.addDownPeers(statsOf(known)));
     }
@@ -117,6 +123,17 @@ public final class RegionHeartbeatBuilder {
   /** Like {@link #isDue}, but returns false unless the last heartbeat reported unhealthy peers. */
   public boolean isDueAfterUnhealthyReport() {
     return !reported.isEmpty() && isDue();
+  }
+
+  /**
+   * Returns whether the region has grown much since the last heartbeat. Returns false within the
+   * same second, which is the unit of a heartbeat's interval.
+   */
+  public boolean isDueAfterGrowth() {
+    return peer.isServing()
+        && peer.isLeader()
+        && peer.counts().bytes() - reportedBytes >= UNREPORTED_BYTES_MAX
+        && time.wallMillis() / 1000 != reportedAtSeconds;
   }
 
   private UnhealthyPeers findUnhealthyPeers() {

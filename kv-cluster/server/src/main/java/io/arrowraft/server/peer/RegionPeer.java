@@ -291,11 +291,11 @@ final class RegionPeer implements RegionHeartbeater.Reporter, SnapshotTransfers.
 
   /**
    * Expires requests that are past their deadlines, and sends a heartbeat if unhealthy peers have
-   * changed state.
+   * changed state or the region has grown.
    */
   void sweep() {
     requests.sweep();
-    if (reports.isDueAfterUnhealthyReport()) {
+    if (reports.isDueAfterUnhealthyReport() || reports.isDueAfterGrowth()) {
       events.reportNow(this);
     }
   }

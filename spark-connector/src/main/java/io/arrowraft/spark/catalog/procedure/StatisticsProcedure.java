@@ -2,12 +2,12 @@ package io.arrowraft.spark.catalog.procedure;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.statistics.ColumnDistribution;
 import io.arrowraft.spark.statistics.TableStatistics;
 import io.arrowraft.spark.statistics.ValueHistogram;
-import io.arrowraft.spark.statistics.analyze.AnalyzableTable;
-import io.arrowraft.spark.statistics.analyze.TableAnalysis;
+import io.arrowraft.spark.statistics.analyze.AnalyzedColumns;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.nio.charset.StandardCharsets;
@@ -42,12 +42,12 @@ import org.apache.spark.unsafe.types.UTF8String;
  *
  * @param tables looks up a table by name
  */
-record StatisticsProcedure(String name, Function<String, AnalyzableTable> tables)
+record StatisticsProcedure(String name, Function<String, TikvTable> tables)
     implements UnboundProcedure, BoundProcedure {
   private static final String ANALYZE = "analyze";
   private static final String ALL_COLUMNS = "*";
 
-  public static List<UnboundProcedure> all(Function<String, AnalyzableTable> tables) {
+  public static List<UnboundProcedure> all(Function<String, TikvTable> tables) {
     return List.of(
         new StatisticsProcedure(ANALYZE, tables), new StatisticsProcedure("statistics", tables));
   }
@@ -86,16 +86,15 @@ record StatisticsProcedure(String name, Function<String, AnalyzableTable> tables
           TikvException.Code.INVALID_REQUEST,
           "The arguments of procedure " + name + " must not be NULL.");
     }
-    AnalyzableTable table = tables.apply(arguments.getString(0));
+    TikvTable table = tables.apply(arguments.getString(0));
+    TableSchema schema = table.tableSchema();
     if (name.equals(ANALYZE)) {
       String columns = arguments.getString(1).trim();
-      if (columns.equals(ALL_COLUMNS)) {
-        new TableAnalysis(table).analyzeAllColumns();
-      } else {
-        new TableAnalysis(table).analyzeColumns(List.of(columns.split(" *, *", -1)));
-      }
+      table.analyze(
+          columns.equals(ALL_COLUMNS)
+              ? schema.columns()
+              : AnalyzedColumns.named(schema, List.of(columns.split(" *, *", -1))));
     }
-    TableSchema schema = table.tableSchema();
     return List.<Scan>of(new Listing(schema, table.cluster().statistics().reload(schema.tableId())))
         .iterator();
   }

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.catalog.procedure;
 
+import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.statistics.analyze.AnalyzableTable;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.apache.spark.sql.types.StructType;
  *
  * @param tables looks up a table by name
  */
-record WarmProcedure(Function<String, AnalyzableTable> tables)
+record WarmProcedure(Function<String, TikvTable> tables)
     implements UnboundProcedure, BoundProcedure {
 
   @Override
@@ -75,7 +75,7 @@ record WarmProcedure(Function<String, AnalyzableTable> tables)
           TikvException.Code.INVALID_REQUEST,
           "The argument 'timeout_seconds' must be at least 1, not " + seconds + ".");
     }
-    AnalyzableTable table = tables.apply(arguments.getString(0));
+    TikvTable table = tables.apply(arguments.getString(0));
     ChunkWarmUp.Result result =
         new ChunkWarmUp(table.cluster(), table.tableSchema(), arguments.getString(1))
             .run(Duration.ofSeconds(seconds));

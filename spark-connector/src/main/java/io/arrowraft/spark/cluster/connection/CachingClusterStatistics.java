@@ -17,13 +17,17 @@ import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.spark.error.ClusterFailures;
+import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.StatisticsCodec;
 import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.spark.statistics.analyze.StatisticsCollector;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.error.SchemaException;
 import io.arrowraft.table.row.TableKeys;
@@ -38,74 +42,79 @@ import org.slf4j.LoggerFactory;
 /**
  * A {@link ClusterStatistics} for a connected cluster, with a per-JVM cache.
  *
- * <p>A region at the boundary of a range also contains other keys, so its store counts the keys
- * within the range, unless the scan is large anyway. Counting stops at a limit, beyond which the
- * size of the whole region is used. Counts that took several milliseconds are cached until the
- * region reports a different size.
+ * <p>A region at the boundary of a range also contains other keys, so the stores count the rows of
+ * a range that may be small. Counting stops at a limit, beyond which the sizes of whole regions are
+ * used. A count is reused only while the regions report about the same size, and a region reports
+ * rapid growth within a second, so a table that has just been loaded does not appear small.
  */
 final class CachingClusterStatistics implements ClusterStatistics {
   private static final Logger LOG = LoggerFactory.getLogger(CachingClusterStatistics.class);
 
-  /** If a scan has more regions than this, only the first and the last are counted. */
-  private static final int REGIONS_COUNTED_MAX = 4;
-
-  private static final long ROWS_COUNTED_MAX = 100_000;
+  /** A table of this size is too large to broadcast. */
   private static final long BYTES_COUNTED_MAX = 16L << 20;
-  private static final long ROWS_CACHED_MIN = 2_000;
+
+  /** A count of fewer rows is cheap to repeat, so it is reused only for a short time. */
+  private static final long FEW_ROWS = 2_000;
 
   /**
-   * A cached row count is discarded when the region's reported key count changes by more than this
+   * A cached row count is discarded when the regions' reported size changes by more than this
    * fraction of the cached count.
    */
   private static final double DRIFT_MAX = 0.2;
 
-  /**
-   * If the inner regions reach this size, the scan is too large to broadcast, so the boundary
-   * regions are not counted.
-   */
-  private static final long LARGE_BYTES = 256L << 20;
-
+  private static final int ANALYZE_STREAMS = 8;
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(5);
   private static final int CACHED_MAX = 256;
 
-  private record Count(RangeSize size, long reportedKeys) {
-    boolean isValidFor(RegionSlice region) {
-      return Math.abs(region.estimatedKeys() - reportedKeys) <= size.rows() * DRIFT_MAX;
+  private record Count(RangeSize size, RangeSize reported) {
+    boolean isValidFor(RangeSize now) {
+      return Math.abs(now.rows() - reported.rows()) <= size.rows() * DRIFT_MAX
+          && now.bytes() - reported.bytes() <= size.bytes() * DRIFT_MAX;
     }
   }
 
   private final AsyncClient client;
   private final TableReaders readers;
+  private final BackgroundAnalysis background;
+  private final ExpiringCache<List<KeyRange>, Count> smallCounts;
   private final ExpiringCache<List<KeyRange>, Count> counts;
-  private final ExpiringCache<Long, TableStatistics> tables;
+  private final ExpiringCache<Long, CompletableFuture<TableStatistics>> tables;
+  private final ExpiringCache<Long, CompletableFuture<RangeSize>> reportedSizes;
+
+  /** Statistics that this process has collected, but that its user may not write. */
+  private final ExpiringCache<Long, TableStatistics> unsaved;
 
   CachingClusterStatistics(AsyncClient client, TableReaders readers, TimeSource time) {
     this.client = client;
     this.readers = readers;
+    this.smallCounts = new ExpiringCache<>(time, Duration.ofSeconds(10), CACHED_MAX);
     this.counts = new ExpiringCache<>(time, Duration.ofMinutes(5), CACHED_MAX);
     this.tables = new ExpiringCache<>(time, Duration.ofMinutes(1), CACHED_MAX);
+    this.reportedSizes = new ExpiringCache<>(time, Duration.ofSeconds(1), CACHED_MAX);
+    this.unsaved = new ExpiringCache<>(time, Duration.ofDays(1), CACHED_MAX);
+    this.background = new BackgroundAnalysis(client, readers, this, time);
   }
 
   @Override
   public RangeSize size(List<RegionSlice> regions) {
-    if (regions.size() <= REGIONS_COUNTED_MAX) {
-      return regions.stream().map(this::sizeOf).reduce(RangeSize.NOTHING, RangeSize::plus);
+    RangeSize reported = RangeSize.reported(regions);
+    long rowsMax =
+        Math.max(
+            1,
+            Math.min(TableStatistics.LARGE_ROWS, BYTES_COUNTED_MAX / reported.withRows(1).bytes()));
+    if (regions.isEmpty()
+        || (regions.size() > 2
+            && RangeSize.reported(regions.subList(1, regions.size() - 1)).rows() >= rowsMax)) {
+      return reported;
     }
-    int last = regions.size() - 1;
-    RangeSize inner = RangeSize.reported(regions.subList(1, last));
-    return inner.bytes() < LARGE_BYTES
-        ? inner.plus(sizeOf(regions.get(0))).plus(sizeOf(regions.get(last)))
-        : RangeSize.reported(regions);
-  }
-
-  private RangeSize sizeOf(RegionSlice region) {
+    List<KeyRange> ranges = regions.stream().flatMap(region -> region.ranges().stream()).toList();
     RangeSize size =
-        counts
-            .get(region.ranges())
-            .filter(count -> count.isValidFor(region))
+        smallCounts
+            .get(ranges)
+            .or(() -> counts.get(ranges))
+            .filter(count -> count.isValidFor(reported))
             .map(Count::size)
-            .orElseGet(() -> recount(region));
-    RangeSize reported = RangeSize.reported(List.of(region));
+            .orElseGet(() -> recount(ranges, rowsMax, reported));
     return size.counted()
         ? size
         : new RangeSize(
@@ -114,20 +123,30 @@ final class CachingClusterStatistics implements ClusterStatistics {
             false);
   }
 
-  private RangeSize recount(RegionSlice region) {
-    long rowBytes = Math.max(1, region.estimatedBytes() / Math.max(1, region.estimatedKeys()));
-    RangeSize size =
-        count(
-            region.ranges(), Math.max(1, Math.min(ROWS_COUNTED_MAX, BYTES_COUNTED_MAX / rowBytes)));
-    if (size.rows() >= ROWS_CACHED_MIN) {
-      counts.put(region.ranges(), new Count(size, region.estimatedKeys()));
+  private RangeSize recount(List<KeyRange> ranges, long rowsMax, RangeSize reported) {
+    RangeSize size = count(ranges, rowsMax);
+    smallCounts.removeIf(ranges::equals);
+    counts.removeIf(ranges::equals);
+    // An empty table is usually about to be loaded.
+    if (size.rows() > 0) {
+      (size.rows() < FEW_ROWS ? smallCounts : counts).put(ranges, new Count(size, reported));
     }
     return size;
   }
 
   @Override
+  public void discardCounts(long tableId) {
+    smallCounts.removeIf(ranges -> tableOf(ranges) == tableId);
+    counts.removeIf(ranges -> tableOf(ranges) == tableId);
+  }
+
+  private static long tableOf(List<KeyRange> ranges) {
+    return TableKeys.tableIdOf(ranges.get(0).start().toByteArray()).orElseThrow();
+  }
+
+  @Override
   public RangeSize count(List<KeyRange> ranges, long limit) {
-    long table = TableKeys.tableIdOf(ranges.get(0).start().toByteArray()).orElseThrow();
+    long table = tableOf(ranges);
     Plan keys = Plan.of(new TableScan(table, List.of(), false)).then(new PlanStep.Limit(limit));
     // Scan rows, because column chunks do not provide the row sizes.
     PlanRequest plan = PlanRequest.of(keys).withRowsOnly(true);
@@ -155,24 +174,98 @@ final class CachingClusterStatistics implements ClusterStatistics {
 
   @Override
   public TableStatistics cached(long tableId) {
-    return tables.get(tableId).orElseGet(() -> reload(tableId));
+    return await(recent(tableId));
+  }
+
+  private CompletableFuture<TableStatistics> recent(long tableId) {
+    return ExpiringCache.load(tables, tableId, () -> load(tableId));
   }
 
   @Override
   public TableStatistics reload(long tableId) {
-    TableStatistics kept =
-        ClusterFailures.translated(
-            () -> client.await(client.snapshot().thenCompose(now -> read(now, tableId))));
-    tables.put(tableId, kept);
-    return kept;
+    CompletableFuture<TableStatistics> loaded = load(tableId);
+    tables.put(tableId, loaded);
+    return await(loaded);
+  }
+
+  private CompletableFuture<TableStatistics> load(long tableId) {
+    return client
+        .snapshot()
+        .thenCompose(now -> read(now, tableId))
+        .thenApply(
+            stored ->
+                unsaved
+                    .get(tableId)
+                    .filter(own -> own.timestamp() > stored.timestamp())
+                    .orElse(stored));
   }
 
   @Override
-  public void save(TableSchema table, TableStatistics found) {
-    tables.put(
-        table.tableId(),
-        ClusterFailures.translated(
-            () -> client.await(client.retrying(transaction -> write(transaction, table, found)))));
+  public void prefetch(long tableId) {
+    recent(tableId)
+        .thenAccept(
+            known -> {
+              if (known.isLarge()) {
+                recentlyReported(tableId);
+              }
+            });
+  }
+
+  @Override
+  public Optional<RangeSize> analyzedSize(long tableId) {
+    return Optional.of(cached(tableId))
+        .filter(TableStatistics::isLarge)
+        .map(known -> known.scaledTo(await(recentlyReported(tableId))))
+        .filter(size -> size.rows() >= TableStatistics.LARGE_ROWS);
+  }
+
+  private CompletableFuture<RangeSize> recentlyReported(long tableId) {
+    return ExpiringCache.load(reportedSizes, tableId, () -> reported(tableId));
+  }
+
+  RangeSize currentlyReported(long tableId) {
+    return await(reported(tableId));
+  }
+
+  private CompletableFuture<RangeSize> reported(long tableId) {
+    KeyRange rows = TableKeys.tableRange(tableId);
+    return client
+        .placement()
+        .rangeStatistics(
+            KeySpace.TRANSACTIONAL.regionKey(rows.start()),
+            KeySpace.TRANSACTIONAL.regionKey(rows.end()))
+        .thenApply(all -> new RangeSize(all.approximateKeys(), all.approximateBytes(), false));
+  }
+
+  private <T> T await(CompletableFuture<T> request) {
+    return ClusterFailures.translated(() -> client.await(request));
+  }
+
+  @Override
+  public void analyze(TableSchema table, List<Column> columns, TikvReadOptions options) {
+    StatisticsCollector collector =
+        new StatisticsCollector(client, readers, options, ANALYZE_STREAMS, Integer.MAX_VALUE);
+    ClusterFailures.translated(
+        () -> save(table, collector.collect(table, columns, currentlyReported(table.tableId()))));
+  }
+
+  @Override
+  public void analyzeLater(
+      TableSchema table, List<Column> columns, long rows, TikvReadOptions options) {
+    background.request(table, columns, rows, options);
+  }
+
+  /** Stores new statistics, and returns them merged with those of the table's other columns. */
+  TableStatistics save(TableSchema table, TableStatistics found) {
+    TableStatistics all =
+        client.await(client.retrying(transaction -> write(transaction, table, found)));
+    tables.put(table.tableId(), CompletableFuture.completedFuture(all));
+    return all;
+  }
+
+  void keepUnsaved(long tableId, TableStatistics all) {
+    unsaved.put(tableId, all);
+    tables.put(tableId, CompletableFuture.completedFuture(all));
   }
 
   private static CompletableFuture<TableStatistics> write(
@@ -198,8 +291,8 @@ final class CachingClusterStatistics implements ClusterStatistics {
       return StatisticsCodec.decode(stored);
     } catch (IOException | SchemaException unreadable) {
       LOG.warn(
-          "Cannot decode table statistics, so queries are planned without them until the next"
-              + " ANALYZE: table={}",
+          "Cannot decode table statistics, so queries are planned without them until they are"
+              + " collected again: table={}",
           tableId,
           unreadable);
       return TableStatistics.NONE;

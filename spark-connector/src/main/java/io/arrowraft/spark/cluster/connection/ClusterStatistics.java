@@ -2,10 +2,13 @@ package io.arrowraft.spark.cluster.connection;
 
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Optional;
 
 /** Access to row counts from the stores and to persisted table statistics. Thread-safe. */
 public interface ClusterStatistics {
@@ -28,6 +31,27 @@ public interface ClusterStatistics {
   /** Loads the current statistics of a table and updates the cache behind {@link #cached}. */
   TableStatistics reload(long tableId);
 
-  /** Persists new statistics, merged with the existing statistics of the table's other columns. */
-  void save(TableSchema table, TableStatistics found);
+  /** Starts to load what {@link #cached} and {@link #analyzedSize} need, without waiting for it. */
+  void prefetch(long tableId);
+
+  /**
+   * Estimates the size of a table from its statistics and the growth that its regions report.
+   * Returns empty unless the table is {@linkplain TableStatistics#isLarge large} and has been
+   * analyzed.
+   */
+  Optional<RangeSize> analyzedSize(long tableId);
+
+  /** Discards the cached row counts of a table that this process has written. */
+  void discardCounts(long tableId);
+
+  /** Collects statistics, and stores them together with those of the table's other columns. */
+  void analyze(TableSchema table, List<Column> columns, TikvReadOptions options);
+
+  /**
+   * Like {@link #analyze}, but in the background, and only for columns whose stored statistics are
+   * missing or outdated. Neither blocks nor fails.
+   *
+   * @param rows the estimated size of the table
+   */
+  void analyzeLater(TableSchema table, List<Column> columns, long rows, TikvReadOptions options);
 }

@@ -4,14 +4,17 @@ import io.arrowraft.runtime.LruCache;
 import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** A size-bounded cache whose entries expire after a fixed time. Thread-safe. */
 final class ExpiringCache<K, V> {
-  private record Entry<V>(V value, long putAtNanos) {}
+  private record Entry<K, V>(K key, V value, long putAtNanos) {}
 
   private final TimeSource time;
   private final Duration timeToLive;
-  private final LruCache<K, Entry<V>> entries;
+  private final LruCache<K, Entry<K, V>> entries;
 
   ExpiringCache(TimeSource time, Duration timeToLive, int entriesMax) {
     this.time = time;
@@ -26,6 +29,24 @@ final class ExpiringCache<K, V> {
   }
 
   synchronized void put(K key, V value) {
-    entries.put(key, new Entry<>(value, time.nanos()));
+    entries.put(key, new Entry<>(key, value, time.nanos()));
+  }
+
+  synchronized void removeIf(Predicate<K> condition) {
+    entries.values().stream().map(Entry::key).filter(condition).forEach(entries::remove);
+  }
+
+  /** Returns a cached request, which may still be running, or starts a new one if it has failed. */
+  static <K, V> CompletableFuture<V> load(
+      ExpiringCache<K, CompletableFuture<V>> cache, K key, Supplier<CompletableFuture<V>> request) {
+    return cache
+        .get(key)
+        .filter(known -> !known.isCompletedExceptionally())
+        .orElseGet(
+            () -> {
+              CompletableFuture<V> started = request.get();
+              cache.put(key, started);
+              return started;
+            });
   }
 }

@@ -40,6 +40,7 @@ public final class SharedClients {
       AsyncClient client,
       TableReaders readers,
       ClusterStatistics statistics,
+      RangeSizes regions,
       BufferAllocator allocator) {
     private void close() {
       client.close();
@@ -124,6 +125,7 @@ public final class SharedClients {
         client,
         readers,
         new CachingClusterStatistics(client, readers, SystemTime.INSTANCE),
+        new RangeSizes(client, SystemTime.INSTANCE),
         allocator);
   }
 

@@ -6,7 +6,8 @@
  * <ol>
  *   <li>{@code SharedClients} creates and caches the clients.
  *   <li>{@code ClusterStatistics} provides row counts and table statistics; {@code
- *       CachingClusterStatistics} implements it.
+ *       CachingClusterStatistics} implements it, and {@code BackgroundAnalysis} keeps the
+ *       statistics current. {@code RangeSizes} looks up regions and their sizes.
  *   <li>{@code ClusterHistory} provides changes between timestamps; {@code StoredHistory}
  *       implements it.
  *   <li>{@code KeyValueSource} reads raw and transactional key-value pairs.

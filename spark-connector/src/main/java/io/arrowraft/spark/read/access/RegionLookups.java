@@ -10,6 +10,8 @@ import io.arrowraft.table.TableSchema;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Looks up the regions and sizes of a scan's key ranges, each at most once. The optimizer derives
@@ -21,6 +23,8 @@ public final class RegionLookups {
 
   private final TikvCluster cluster;
   private final Map<Lookup, List<RegionSlice>> regions = new HashMap<>();
+  private final Map<Lookup, Supplier<List<RegionSlice>>> started = new HashMap<>();
+  private final Map<Long, Optional<RangeSize>> analyzedSizes = new HashMap<>();
   private final Map<List<KeyRange>, RangeSize> sizes = new HashMap<>();
 
   public RegionLookups(TikvCluster cluster) {
@@ -31,10 +35,24 @@ public final class RegionLookups {
     return cluster;
   }
 
+  /** Starts the lookup of {@link #regions} without waiting for it. */
+  public synchronized void prefetch(List<KeyRange> ranges, ReplicaRouting routing) {
+    started.put(new Lookup(ranges, routing.replica()), cluster.requestRegions(ranges, routing));
+  }
+
   /** Returns the regions that overlap the ranges, in key order. */
   public synchronized List<RegionSlice> regions(List<KeyRange> ranges, ReplicaRouting routing) {
     return regions.computeIfAbsent(
-        new Lookup(ranges, routing.replica()), missing -> cluster.regions(ranges, routing));
+        new Lookup(ranges, routing.replica()),
+        missing ->
+            started.containsKey(missing)
+                ? started.remove(missing).get()
+                : cluster.regions(ranges, routing));
+  }
+
+  /** Returns the size of a large table that has been analyzed, which needs no count. */
+  synchronized Optional<RangeSize> analyzedSize(TableSchema schema) {
+    return analyzedSizes.computeIfAbsent(schema.tableId(), cluster.statistics()::analyzedSize);
   }
 
   /** Returns the estimated size of the rows in some ranges of a table. */

@@ -15,6 +15,7 @@ import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.IndexEntries;
 import io.arrowraft.table.row.TableKeys;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
@@ -62,6 +63,13 @@ public final class ScanEstimates {
     return keys;
   }
 
+  /** Starts to load the statistics for {@link #filtered}, without waiting for them. */
+  public void prefetch(AccessPath path) {
+    if (!isFewPoints(path.index().map(IndexAccess::keys).orElse(keys))) {
+      cluster.statistics().prefetch(schema.tableId());
+    }
+  }
+
   /** Returns the estimated number of rows or index entries that the stores read. */
   public long rowsRead(AccessPath path) {
     return path.index().map(IndexAccess::entries).orElseGet(() -> scanned().rows());
@@ -101,11 +109,25 @@ public final class ScanEstimates {
       return RangeSize.reported(lookups.regions(keys.ranges(), ReplicaRouting.AUTO))
           .withRows(keys.ranges().size());
     }
-    RangeSize size = lookups.sizeOfRows(schema, keys.ranges());
-    return isWholeTable() ? tableStatistics().scaledTo(size) : size;
+    return lookups
+        .analyzedSize(schema)
+        .flatMap(this::partOf)
+        .orElseGet(() -> lookups.sizeOfRows(schema, keys.ranges()));
   }
 
-  private boolean isWholeTable() {
+  /** Estimates the key ranges from the histogram, unless they are cheap to count. */
+  private Optional<RangeSize> partOf(RangeSize table) {
+    if (isWholeTable()) {
+      return Optional.of(table);
+    }
+    long rows = byHistogram(schema.keyColumns().get(0), keys.expressed());
+    return rows < COUNTED_MAX || keys.expressed().isEmpty()
+        ? Optional.empty()
+        : Optional.of(table.withRows(rows));
+  }
+
+  /** Returns whether the filters leave the whole key range of the table. */
+  public boolean isWholeTable() {
     return keys.ranges().equals(List.of(TableKeys.tableRange(schema.tableId())));
   }
 
@@ -114,7 +136,14 @@ public final class ScanEstimates {
   }
 
   private long tableRows() {
-    return isWholeTable() ? scanned().rows() : Math.max(scanned().rows(), tableStatistics().rows());
+    return lookups
+        .analyzedSize(schema)
+        .map(RangeSize::rows)
+        .orElseGet(
+            () ->
+                isWholeTable()
+                    ? scanned().rows()
+                    : Math.max(scanned().rows(), tableStatistics().rows()));
   }
 
   Selectivity selectivity() {

@@ -1,10 +1,9 @@
 /**
- * Collects table statistics by running Spark queries. {@code TableAnalysis} analyzes an {@code
- * AnalyzableTable} for the {@code ANALYZE TABLE} statement and for the equivalent stored procedure.
+ * Collects table statistics with coprocessor plans, without a Spark job. {@code AnalyzedColumns}
+ * selects the columns, and {@code StatisticsCollector} reads them.
  *
- * <p>Invariant: all queries of an analysis use the same read timestamp, and the sample collected on
- * the driver has a bounded size.
+ * <p>Invariant: the memory of a collection does not grow with the table.
  *
- * <p>Threading: runs on the statement's thread.
+ * <p>Threading: a collection blocks the calling thread, and an interrupt cancels it.
  */
 package io.arrowraft.spark.statistics.analyze;

@@ -11,6 +11,7 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.DistributedTransaction;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TaskWriteSet;
+import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.cluster.connection.StoredHistory;
 import io.arrowraft.spark.error.ClusterFailures;
@@ -203,9 +204,11 @@ public final class DistributedRowTransaction implements RowTransaction {
 
   @Override
   public void commit() {
+    ClusterStatistics statistics = SharedClients.instance().to(location).statistics();
     for (int commitAttempt = 1; ; commitAttempt++) {
       try {
         client.await(transaction.commit(), COMMIT_TIMEOUT);
+        statistics.discardCounts(table.tableId());
         return;
       } catch (OutcomeUnknownException lost) {
         if (commitAttempt == COMMIT_ATTEMPTS_MAX) {

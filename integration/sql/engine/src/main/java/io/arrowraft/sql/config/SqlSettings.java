@@ -171,6 +171,11 @@ public final class SqlSettings {
           .description(
               "Maximum number of threads that join and aggregate the rows of one query on the coprocessor route. All queries share as many additional threads.");
 
+  public static final Setting<Boolean> AUTO_STATISTICS =
+      Setting.flag("sql.analytics.auto-statistics", true)
+          .description(
+              "Collect statistics in the background when an analytical query finds them missing or outdated.");
+
   public static final Setting<String> SPARK_MASTER =
       Setting.string("spark.master", "")
           .description(

@@ -1,7 +1,12 @@
 package io.arrowraft.sql.ddl;
 
+import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.connection.ClusterStatistics;
+import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.spark.statistics.analyze.AnalyzedColumns;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.LimitedParser;
 import io.arrowraft.sql.metadata.SessionlessSpark;
@@ -14,6 +19,7 @@ import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -23,29 +29,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedProcedure;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedTable;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.Literal$;
-import org.apache.spark.sql.catalyst.plans.logical.AnalyzeColumn;
-import org.apache.spark.sql.catalyst.plans.logical.AnalyzeTable;
 import org.apache.spark.sql.catalyst.plans.logical.Call;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.read.LocalScan;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
-import scala.Option;
-import scala.collection.immutable.Map$;
 
 /**
- * Parses {@code TRUNCATE}, {@code ANALYZE}, {@code CALL} and the statements about partitions. Those
- * that read or delete many rows run on Spark, which receives them as plans.
+ * Parses {@code TRUNCATE}, {@code ANALYZE}, {@code CALL} and the statements about partitions. The
+ * latter and {@code warm} run on Spark, which receives them as plans.
  */
 final class MaintenanceStatements {
   private static final Map<String, List<String>> PARAMETERS =
@@ -127,16 +129,16 @@ final class MaintenanceStatements {
             true));
   }
 
-  /** Parses the options of {@code ANALYZE TABLE} into its plan for a table. */
-  private static UnaryOperator<LogicalPlan> analysis(TokenCursor tokens) {
+  /** Parses the columns of {@code ANALYZE TABLE}, which may depend on the earlier statistics. */
+  private static BiFunction<TableSchema, TableStatistics, List<Column>> analyzedColumns(
+      TokenCursor tokens) {
     if (tokens.accept("FOR", "ALL", "COLUMNS")) {
-      return table -> new AnalyzeColumn(table, Option.empty(), true);
+      return (table, known) -> table.columns();
     } else if (tokens.accept("FOR", "COLUMNS")) {
-      List<String> columns = tokens.commaSeparated(tokens::identifier);
-      return table -> new AnalyzeColumn(table, Option.apply(Trees.seq(columns)), false);
+      List<String> names = tokens.commaSeparated(tokens::identifier);
+      return (table, known) -> AnalyzedColumns.named(table, names);
     }
-    boolean noScan = tokens.accept("NOSCAN");
-    return table -> new AnalyzeTable(table, Map$.MODULE$.empty(), noScan);
+    return AnalyzedColumns::byDefault;
   }
 
   static SchemaStatement analyze(TokenCursor tokens) {
@@ -144,7 +146,8 @@ final class MaintenanceStatements {
     tokens.expect("TABLE");
     List<List<String>> names = tokens.commaSeparated(tokens::qualifiedName);
     boolean isSpark = tokens.accept("COMPUTE", "STATISTICS");
-    UnaryOperator<LogicalPlan> analysis = analysis(tokens);
+    boolean noScan = tokens.accept("NOSCAN");
+    var columns = noScan ? null : analyzedColumns(tokens);
     tokens.expectEnd();
     return schemas -> {
       List<List<String>> report = new ArrayList<>();
@@ -153,7 +156,16 @@ final class MaintenanceStatements {
             schemas
                 .catalog()
                 .existingTable(schemas.resolve(name, Privilege.SELECT, Privilege.INSERT));
-        schemas.executeOnSpark(analysis.apply(relation(table, "ANALYZE TABLE")));
+        ClusterStatistics statistics =
+            ConnectedCluster.at(schemas.context().engine().location()).statistics();
+        schemas.compute(
+            () -> {
+              TableStatistics known = statistics.reload(table.tableId());
+              if (!noScan) {
+                statistics.analyze(table, columns.apply(table, known), TikvReadOptions.defaults());
+              }
+              return known;
+            });
         report.add(List.of(table.tableName().toString(), "analyze", "status", "OK"));
       }
       return isSpark
@@ -201,13 +213,11 @@ final class MaintenanceStatements {
               Optional.ofNullable(arguments.get("new_name"))
                   .map(name -> List.of(name.split("\\.", -1))));
       case "analyze" ->
-          schemas ->
-              callOnSpark(
-                  schemas,
-                  procedure,
-                  Stream.of(
-                      schemas.resolve(table, Privilege.SELECT, Privilege.INSERT).toString(),
-                      arguments.getOrDefault("columns", "*")));
+          schemas -> {
+            TableName name = schemas.resolve(table, Privilege.SELECT, Privilege.INSERT);
+            return schemas.compute(
+                () -> list(schemas, procedure, name, arguments.getOrDefault("columns", "*")));
+          };
       case "warm" -> SchemaStatement.readOnly(warm(table, arguments));
       default ->
           SchemaStatement.readOnly(
@@ -275,8 +285,9 @@ final class MaintenanceStatements {
     };
   }
 
-  /** Calls a procedure of the connector that only reads the catalog. */
-  private static QueryResult list(SchemaExecutor schemas, String procedure, TableName table) {
+  /** Calls a procedure of the connector that needs no Spark session. */
+  private static QueryResult list(
+      SchemaExecutor schemas, String procedure, TableName table, String... arguments) {
     schemas.catalog().existingTable(table);
     LocalScan scan =
         (LocalScan)
@@ -284,7 +295,10 @@ final class MaintenanceStatements {
                 .loadProcedure(Identifier.of(new String[] {"system"}, procedure))
                 .bind(new StructType())
                 .call(
-                    new GenericInternalRow(new Object[] {UTF8String.fromString(table.toString())}))
+                    new GenericInternalRow(
+                        Stream.concat(Stream.of(table.toString()), Stream.of(arguments))
+                            .map(UTF8String::fromString)
+                            .toArray()))
                 .next();
     return QueryResult.of(
         Stream.of(scan.readSchema().fields())

@@ -44,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.internal.SQLConf;
@@ -158,6 +159,11 @@ final class SchemaExecutor {
 
   RowStream execute(BoundStatement query) {
     return queries.execute((QueryPlan) query.plan(), query.parameters(), context);
+  }
+
+  /** Makes a call that scans a table, and that the statement's cancellation interrupts. */
+  <T> T compute(Supplier<T> call) {
+    return queries.compute(call, context);
   }
 
   /** Runs a command on Spark without any check. */

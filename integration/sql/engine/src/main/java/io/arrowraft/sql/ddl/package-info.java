@@ -2,8 +2,8 @@
  * Data definition statements, in MySQL's and in Spark's syntax.
  *
  * <p>Both syntaxes become a {@code TableDefinition} or a list of {@code SchemaChange}s, and one
- * executor applies them. No Spark session is needed, except for {@code ANALYZE} and the statements
- * about partitions. Reading order:
+ * executor applies them. No Spark session is needed, except for the statements about partitions.
+ * Reading order:
  *
  * <ol>
  *   <li>{@link io.arrowraft.sql.ddl.DdlCommands} chooses the parser by the session's dialect. The

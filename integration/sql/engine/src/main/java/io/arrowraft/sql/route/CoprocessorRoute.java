@@ -86,6 +86,7 @@ final class CoprocessorRoute implements AutoCloseable {
         new PlanBinder(
             cluster(context, Optional.empty()),
             table -> cluster(context, writes.of(table)),
+            context.engine().settings(),
             Map.of(ConnectorOption.PREFETCH_BATCHES.key(), Integer.toString(PREFETCH_BATCHES)));
     return run.interruptibly(
         () ->

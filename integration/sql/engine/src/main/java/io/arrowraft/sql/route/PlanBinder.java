@@ -1,5 +1,6 @@
 package io.arrowraft.sql.route;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.ChangeInterval;
 import io.arrowraft.spark.changelog.TikvChangelog;
@@ -7,6 +8,7 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.dialect.StoreArithmetic;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.plan.PlanTrees;
@@ -38,8 +40,12 @@ final class PlanBinder {
   PlanBinder(
       TikvCluster cluster,
       Function<TableSchema, TikvCluster> current,
+      Configuration settings,
       Map<String, String> options) {
     Map<String, String> all = new HashMap<>(options);
+    all.put(
+        ConnectorOption.AUTO_STATISTICS.key(),
+        settings.get(SqlSettings.AUTO_STATISTICS).toString());
     // The order of additions differs between the routes anyway.
     all.put(ConnectorOption.FLOATING_SUM.key(), "true");
     // A plan never runs twice, so its snapshot needs no protection after its end.

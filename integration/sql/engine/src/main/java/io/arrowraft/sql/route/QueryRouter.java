@@ -27,12 +27,13 @@ import org.apache.spark.sql.classic.SparkSession;
 public final class QueryRouter implements AutoCloseable {
   private final LocalExecutor local;
   private final CoprocessorRoute coprocessor;
+  private final AnalyticsQueue queue;
   private final SparkRoute spark;
   private final RouteSelector selector;
   private final RouteMeters meters;
 
   public QueryRouter(EngineContext engine, LocalExecutor local) {
-    AnalyticsQueue queue =
+    this.queue =
         new AnalyticsQueue(
             engine.settings().get(SqlSettings.ANALYTICS_RUNNING_MAX),
             engine.settings().get(SqlSettings.ANALYTICS_QUEUED_MAX),
@@ -112,8 +113,19 @@ public final class QueryRouter implements AutoCloseable {
   }
 
   /**
-   * Runs a command of the connector that needs Spark jobs, such as {@code ANALYZE TABLE} or {@code
-   * CALL system.warm(...)}.
+   * Makes a long call of the connector with the admission and cancellation of an analytical query.
+   */
+  public <T> T compute(Supplier<T> call, StatementContext context) {
+    AnalyticalRun run = new AnalyticalRun(queue, context);
+    try {
+      return run.compute(call);
+    } finally {
+      run.pause();
+    }
+  }
+
+  /**
+   * Runs a command of the connector that needs Spark jobs, such as {@code CALL system.warm(...)}.
    *
    * @param command an unresolved plan with qualified names, which runs without any check. The
    *     caller checks the privileges

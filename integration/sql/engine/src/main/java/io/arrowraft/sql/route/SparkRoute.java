@@ -92,7 +92,10 @@ final class SparkRoute implements AutoCloseable {
     // A pushed join would buffer rows in the server, outside the statement's memory limit.
     this.binder =
         new PlanBinder(
-            cluster, table -> cluster, Map.of(ConnectorOption.PUSH_JOINS.key(), "false"));
+            cluster,
+            table -> cluster,
+            engine.settings(),
+            Map.of(ConnectorOption.PUSH_JOINS.key(), "false"));
     this.application = new SparkApplication(engine.settings());
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.catalog.user.UserAccount.Grant;
+import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
@@ -13,6 +14,7 @@ import io.arrowraft.runtime.security.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -89,8 +91,23 @@ class SparkGrantsIT {
       assertThat(sql("SELECT count(*) FROM admin.shop.orders")).isEqualTo("[[10]]");
       sql("INSERT INTO job.shop.empty SELECT * FROM job.shop.orders");
       assertThat(sql("SELECT count(*) FROM job.shop.empty")).isEqualTo("[[10]]");
+      keepsStatisticsThatItMayNotWrite();
       cluster.check();
     }
+  }
+
+  private void keepsStatisticsThatItMayNotWrite() {
+    spark.conf().set("spark.datasource.tikv.statistics.auto", "false");
+    sql("INSERT OVERWRITE admin.shop.orders SELECT id, id % 7 FROM range(70000)");
+    spark.conf().unset("spark.datasource.tikv.statistics.auto");
+    sql("SELECT count(*) FROM job.shop.orders JOIN range(3) r ON v = r.id");
+    ConditionPoller.awaitCondition(
+        "statistics",
+        Duration.ofMinutes(1),
+        () ->
+            Optional.of(sql("CALL job.system.statistics('shop.orders')"))
+                .filter(rows -> !rows.contains(",70000,0,7,")));
+    assertThat(sql("CALL admin.system.statistics('shop.orders')")).isEqualTo("[]");
   }
 
   private void addCatalog(

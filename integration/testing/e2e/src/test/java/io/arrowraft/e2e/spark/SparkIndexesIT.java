@@ -3,8 +3,11 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.arrowraft.e2e.ConditionPoller;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -27,6 +30,7 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
         dynamicTest(
             "uses an index only at timestamps at which it is public",
             this::readIndexWithTimeTravel),
+        dynamicTest("an import collects statistics", this::analyzeAfterImport),
         dynamicTest(
             "statistics survive a rename and are cleared by truncation",
             this::statisticsLifecycle));
@@ -162,6 +166,19 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
         .endsWith("id 4 0 4 1 4 4 4 4", "city 4 1 2 Bremen Ulm 4 6 2");
     sql("TRUNCATE TABLE c.costs.folk");
     assertThat(statistics("folk")).isEmpty();
+  }
+
+  private void analyzeAfterImport() {
+    sql("CREATE TABLE c.loaded.sales AS SELECT id % 50 AS shop, 'x' AS note FROM range(70000)");
+    ConditionPoller.awaitCondition(
+        "statistics",
+        Duration.ofMinutes(1),
+        () ->
+            Optional.of("none")
+                .filter(none -> texts("CALL c.system.statistics('loaded.sales')").isEmpty()));
+    assertThat(sql("CALL c.system.statistics('loaded.sales')").collectAsList())
+        .extracting(row -> row.get(0) + " " + row.get(2) + " " + row.get(4))
+        .containsExactly("null 70000 null", "shop 70000 50");
   }
 
   private List<String> statistics(String table) {

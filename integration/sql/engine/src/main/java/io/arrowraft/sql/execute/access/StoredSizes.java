@@ -5,9 +5,12 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.statistics.RangeSize;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.row.TableKeys;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Estimates the sizes of tables and key ranges with the connector's statistics. Thread-safe. */
@@ -15,13 +18,15 @@ public final class StoredSizes {
   /** Rows are counted up to this number. Larger ranges are estimated from their regions. */
   private static final long COUNTED_MAX = 4_096;
 
-  /** A count costs more than reading a few rows, so a small count is reused for ten seconds. */
-  private static final long REUSED_ROWS_MAX = 1_000;
+  private static final long SMALL_ROWS_MAX = 1_000;
 
+  /** A count costs more than reading a few rows, so an estimate is reused for ten seconds. */
   private static final long REUSED_MICROS = 10_000_000;
+
   private static final int REUSED_COUNTS_MAX = 1_024;
 
-  private record Count(long rows, long micros) {}
+  /** A number of rows, or only a lower bound if counting stopped at its limit. */
+  private record Count(long rows, boolean lowerBound, long micros) {}
 
   private final Cache<KeyRange, Count> recent =
       Caffeine.newBuilder().maximumSize(REUSED_COUNTS_MAX).executor(Runnable::run).build();
@@ -45,48 +50,59 @@ public final class StoredSizes {
   public long rowsOfSmallTables(List<KeyRange> tables, boolean mayCount, long nowMicros) {
     long total = 0;
     for (KeyRange table : tables) {
-      long rows = recentRows(table, nowMicros);
-      if (rows < 0 && mayCount) {
-        rows = count(List.of(table), REUSED_ROWS_MAX + 1, nowMicros);
+      Count known = recent(table, nowMicros);
+      if (known == null && mayCount) {
+        known = count(List.of(table), SMALL_ROWS_MAX + 1, nowMicros);
       }
-      if (rows < 0) {
+      if (known == null || known.lowerBound() || known.rows() > SMALL_ROWS_MAX) {
         return Long.MAX_VALUE;
       }
-      total += rows;
+      total += known.rows();
     }
     return total;
   }
 
-  /** Returns a recent count, or -1. */
-  private long recentRows(KeyRange range, long nowMicros) {
+  /** Returns a recent count, or null. */
+  private Count recent(KeyRange range, long nowMicros) {
     Count known = recent.getIfPresent(range);
-    return known != null && Math.abs(nowMicros - known.micros()) < REUSED_MICROS
-        ? known.rows()
-        : -1;
+    return known != null && Math.abs(nowMicros - known.micros()) < REUSED_MICROS ? known : null;
   }
 
-  /** Counts rows, or returns -1 if they reach a limit. */
-  private long count(List<KeyRange> ranges, long limit, long nowMicros) {
-    var size = cluster.get().statistics().count(ranges, limit);
-    if (size.counted() && ranges.size() == 1 && size.rows() <= REUSED_ROWS_MAX) {
-      recent.put(ranges.get(0), new Count(size.rows(), nowMicros));
+  private Count count(List<KeyRange> ranges, long limit, long nowMicros) {
+    RangeSize size = cluster.get().statistics().count(ranges, limit);
+    return remember(ranges, new Count(size.rows(), !size.counted(), nowMicros));
+  }
+
+  private Count remember(List<KeyRange> ranges, Count count) {
+    if (ranges.size() == 1) {
+      recent.put(ranges.get(0), count);
     }
-    return size.counted() ? size.rows() : -1;
+    return count;
   }
 
   /**
    * @param index the index whose entries the ranges contain, or null if they contain rows
    */
   double rows(TableSchema table, IndexSchema index, List<KeyRange> ranges, long nowMicros) {
-    long rows = ranges.size() == 1 ? recentRows(ranges.get(0), nowMicros) : -1;
-    rows = rows < 0 ? count(ranges, COUNTED_MAX, nowMicros) : rows;
-    if (rows >= 0) {
-      return (double) rows;
+    Count known = ranges.size() == 1 ? recent(ranges.get(0), nowMicros) : null;
+    if (known == null || known.lowerBound()) {
+      known = count(ranges, COUNTED_MAX, nowMicros);
     }
+    if (known.lowerBound()) {
+      long rows = Math.max(COUNTED_MAX, estimate(table, index, ranges).rows());
+      known = remember(ranges, new Count(rows, false, nowMicros));
+    }
+    return (double) known.rows();
+  }
+
+  private RangeSize estimate(TableSchema table, IndexSchema index, List<KeyRange> ranges) {
     TikvCluster source = cluster.get();
-    var regions = source.regions(ranges);
-    var size =
-        index == null ? RowSizes.of(source, table, regions) : source.statistics().size(regions);
-    return Math.max(COUNTED_MAX, size.rows());
+    if (index != null) {
+      return source.statistics().size(source.regions(ranges));
+    }
+    return Optional.of(table.tableId())
+        .filter(id -> ranges.equals(List.of(TableKeys.tableRange(id))))
+        .flatMap(source.statistics()::analyzedSize)
+        .orElseGet(() -> RowSizes.of(source, table, source.regions(ranges)));
   }
 }

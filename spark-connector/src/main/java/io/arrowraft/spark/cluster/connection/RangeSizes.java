@@ -1,4 +1,4 @@
-package io.arrowraft.spark.cluster;
+package io.arrowraft.spark.cluster.connection;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.coprocessor.read.RegionSlice;
@@ -7,15 +7,17 @@ import io.arrowraft.kv.coprocessor.RegionRanges;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.RangeStatistics;
+import io.arrowraft.runtime.TimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Estimates the region sizes of a scan from the placement driver's statistics. Regions that the
  * ranges cover completely are assumed to be equal in size. Partially covered regions can have any
- * size and are queried individually, in parallel.
+ * size and are queried individually, in parallel. Thread-safe.
  */
-final class RangeSizes {
+public final class RangeSizes {
   /**
    * Maximum number of partially covered regions whose sizes are queried individually. A range has
    * only two boundary regions, but a key list may touch many regions and read little from each.
@@ -24,20 +26,34 @@ final class RangeSizes {
 
   private static final RangeStatistics NOTHING = new RangeStatistics(0, 0, 0, List.of());
 
-  private final AsyncClient client;
+  private record Lookup(List<KeyRange> ranges, ReplicaRouting.Replica replica) {}
 
-  RangeSizes(AsyncClient client) {
+  private final AsyncClient client;
+  private final ExpiringCache<Lookup, CompletableFuture<List<RegionSlice>>> recent;
+
+  RangeSizes(AsyncClient client, TimeSource time) {
     this.client = client;
+    this.recent = new ExpiringCache<>(time, Duration.ofSeconds(10), 256);
+  }
+
+  /** Like {@link #current}, but the boundaries and sizes may be ten seconds old. */
+  public CompletableFuture<List<RegionSlice>> recent(
+      List<KeyRange> ranges, ReplicaRouting routing) {
+    return ExpiringCache.load(
+        recent, new Lookup(ranges, routing.replica()), () -> current(ranges, routing));
   }
 
   /** Returns the regions that overlap the ranges, in key order, each with its total size. */
-  List<RegionSlice> of(List<KeyRange> ranges, ReplicaRouting routing) {
-    List<RegionRanges> targets =
-        client.await(client.coprocessor().currentRegionsOf(ranges, routing));
+  public CompletableFuture<List<RegionSlice>> current(
+      List<KeyRange> ranges, ReplicaRouting routing) {
+    return client.coprocessor().currentRegionsOf(ranges, routing).thenCompose(this::withSizes);
+  }
+
+  private CompletableFuture<List<RegionSlice>> withSizes(List<RegionRanges> targets) {
     List<RegionRanges> whole = targets.stream().filter(RangeSizes::isWhole).toList();
     if (targets.size() - whole.size() > REGIONS_QUERIED_MAX) {
-      RangeStatistics all = client.await(statistics(targets));
-      return targets.stream().map(target -> average(target, all)).toList();
+      return statistics(targets)
+          .thenApply(all -> targets.stream().map(target -> average(target, all)).toList());
     }
     CompletableFuture<RangeStatistics> ofWhole =
         whole.isEmpty() ? CompletableFuture.completedFuture(NOTHING) : statistics(whole);
@@ -48,7 +64,8 @@ final class RangeSizes {
                     (isWhole(target) ? ofWhole : statistics(List.of(target)))
                         .thenApply(known -> average(target, known)))
             .toList();
-    return shares.stream().map(client::await).toList();
+    return CompletableFuture.allOf(shares.toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> shares.stream().map(CompletableFuture::join).toList());
   }
 
   private static boolean isWhole(RegionRanges target) {
