@@ -41,6 +41,9 @@ public final class TikvScan
         SupportsReportOrdering,
         SupportsReportPartitioning,
         SupportsRuntimeV2Filtering {
+  /** The assumed number of groups if their keys have no statistics. PostgreSQL assumes the same. */
+  public static final long UNKNOWN_GROUPS = 200;
+
   private final QueryTimestamp timestamp;
   private final TikvBatch batch;
   private final RuntimeFilteredBatch planned;

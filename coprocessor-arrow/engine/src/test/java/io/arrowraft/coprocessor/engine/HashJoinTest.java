@@ -163,6 +163,24 @@ class HashJoinTest {
                 condition -> Boolean.TRUE.equals(new Oracle(false).evaluate(condition, pair)));
   }
 
+  @Test
+  void joinCanFollowAnotherAndOutputStringsOfItsBuildSide() {
+    List<List<Object>> rows = rows(new RandomPlans(1), 3, 1);
+    TestRows table = table(rows);
+    List<Integer> buildColumns = IntStream.range(2, 2 + WIDTH).boxed().toList();
+    var second =
+        new PlanStep.HashJoin(
+            JoinType.INNER,
+            List.of(1),
+            side(rows, List.of(0), true),
+            Optional.empty(),
+            buildColumns);
+
+    assertThat(sorted(table.run(request(times(table.scan(), rows.subList(0, 1)).then(second)))))
+        .containsOnly(rows.get(0).toString())
+        .hasSize(3);
+  }
+
   /** Appends a cross product that outputs only the id of the build row and of the first row. */
   private Plan times(Plan plan, List<List<Object>> build) {
     return plan.then(

@@ -154,7 +154,8 @@ public record Pipeline(Source source, List<Step> steps) {
     Map<Integer, Double> costs = new LinkedHashMap<>();
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i).build().isPresent()) {
-        costs.put(i, build(i).rows().tree().mapToDouble(each -> each.source().rows()).sum());
+        costs.put(
+            i, build(i).rows().scans().stream().mapToDouble(TikvScan::estimateRowsRead).sum());
       }
     }
     return costs.keySet().stream().sorted(Comparator.comparing(costs::get)).toList();

@@ -154,6 +154,7 @@ public final class RowFootprint {
         // The join limits its own batches by the size of the build side's strings.
         later.forEach(
             (output, count) -> copies.merge(join.outputs().get(output), count, Double::sum));
+        copies.keySet().removeIf(column -> column >= input.size());
       } else {
         copies.putAll(later);
       }

@@ -13,11 +13,16 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.optimizer.BooleanSimplification$;
+import org.apache.spark.sql.catalyst.optimizer.CollapseProject$;
+import org.apache.spark.sql.catalyst.optimizer.ColumnPruning$;
 import org.apache.spark.sql.catalyst.optimizer.ConstantFolding$;
 import org.apache.spark.sql.catalyst.optimizer.EliminateLimits$;
 import org.apache.spark.sql.catalyst.optimizer.LikeSimplification$;
 import org.apache.spark.sql.catalyst.optimizer.NullPropagation$;
 import org.apache.spark.sql.catalyst.optimizer.PruneFilters$;
+import org.apache.spark.sql.catalyst.optimizer.PushDownPredicates$;
+import org.apache.spark.sql.catalyst.optimizer.PushExtraPredicateThroughJoin$;
+import org.apache.spark.sql.catalyst.optimizer.RemoveNoopOperators$;
 import org.apache.spark.sql.catalyst.optimizer.UnwrapCastInBinaryComparison$;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
@@ -26,6 +31,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Range;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Window;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.execution.datasources.v2.V2ScanRelationPushDown$;
 
 /**
@@ -33,8 +39,6 @@ import org.apache.spark.sql.execution.datasources.v2.V2ScanRelationPushDown$;
  * joins, aggregations and sorts are vectorized where possible.
  */
 record PushedPlan(LogicalPlan plan) {
-  /** The assumed number of groups if the keys have no statistics. PostgreSQL assumes the same. */
-  private static final long UNKNOWN_VALUES = 200;
 
   private static final int PASSES_MAX = 8;
 
@@ -55,6 +59,18 @@ record PushedPlan(LogicalPlan plan) {
           BooleanSimplification$.MODULE$,
           PruneFilters$.MODULE$,
           EliminateLimits$.MODULE$);
+
+  /**
+   * Catalyst does not move a predicate with a parameter into a join. Once there, it also restricts
+   * the inputs, as {@code (a.x = 1 AND b.y = 2) OR (a.x = 3 AND b.y = 4)} does.
+   */
+  private static final List<Rule<LogicalPlan>> INTO_JOINS =
+      List.of(
+          PushDownPredicates$.MODULE$,
+          PushExtraPredicateThroughJoin$.MODULE$,
+          ColumnPruning$.MODULE$,
+          CollapseProject$.MODULE$,
+          RemoveNoopOperators$.MODULE$);
 
   /**
    * The connector's last rules. Its {@code ChunkHeaderAggregateRule} is not needed: it only saves a
@@ -81,8 +97,11 @@ record PushedPlan(LogicalPlan plan) {
                     node instanceof SubqueryExpression subquery
                         ? subquery.withNewPlan(withScans(subquery.plan()))
                         : node));
-    return V2ScanRelationPushDown$.MODULE$.apply(
-        ConnectorRules.beforePushDown(repeat(WITH_VALUES, inner)));
+    LogicalPlan simplified = repeat(WITH_VALUES, inner);
+    if (simplified.containsPattern(TreePattern.JOIN())) {
+      simplified = repeat(INTO_JOINS, simplified);
+    }
+    return V2ScanRelationPushDown$.MODULE$.apply(ConnectorRules.beforePushDown(simplified));
   }
 
   private static LogicalPlan repeat(List<Rule<LogicalPlan>> rules, LogicalPlan initial) {
@@ -146,7 +165,7 @@ record PushedPlan(LogicalPlan plan) {
   private static double rowsOf(LogicalPlan leaf) {
     Optional<TikvScan> scan = ScanRelations.scanOf(leaf);
     if (scan.isPresent()) {
-      return (double) scan.get().estimateRowsSent(UNKNOWN_VALUES);
+      return (double) scan.get().estimateRowsSent(TikvScan.UNKNOWN_GROUPS);
     }
     return leaf instanceof Range range
         ? range.numElements().doubleValue()

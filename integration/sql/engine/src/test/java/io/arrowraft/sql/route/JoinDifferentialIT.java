@@ -63,7 +63,7 @@ class JoinDifferentialIT {
         .startsWith("Route: coprocessor")
         .containsSubsequence(
             "Vectorized sort",
-            "Vectorized aggregate",
+            "Vectorized final aggregate",
             "Coprocessor partial aggregate",
             "Coprocessor inner join on");
   }

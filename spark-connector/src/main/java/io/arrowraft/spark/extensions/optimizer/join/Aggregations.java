@@ -87,8 +87,13 @@ final class Aggregations {
     return input.with(pipeline, split.output(), split.keys());
   }
 
-  /** Plans an aggregation in one step, typically the merge of partial results. */
-  static Groups complete(Aggregate aggregate, PlannedRows input, boolean floatingSum) {
+  /**
+   * Plans an aggregation in one step.
+   *
+   * @param isMerge whether its input has partial results, which {@code EXPLAIN} has described
+   */
+  static Groups complete(
+      Aggregate aggregate, PlannedRows input, boolean floatingSum, boolean isMerge) {
     Aggregations plan = new Aggregations(aggregate, input, floatingSum);
     List<NamedExpression> results = new ArrayList<>();
     for (NamedExpression result : Trees.list(aggregate.aggregateExpressions())) {
@@ -97,7 +102,7 @@ final class Aggregations {
       results.add(value.equals(result) ? result : Trees.alias(value, result.toAttribute()));
     }
     NotPushableException.unless(!plan.columns.isEmpty(), "it has no keys and no aggregates");
-    return new Groups(input.with(plan.pipeline(), plan.columns, plan.keys), results);
+    return new Groups(input.with(plan.pipeline(isMerge), plan.columns, plan.keys), results);
   }
 
   /** Replaces the keys and the aggregate functions in an expression with columns of the groups. */
@@ -148,7 +153,7 @@ final class Aggregations {
     return columns.get(keys.size() + calls.indexOf(added));
   }
 
-  private Pipeline pipeline() {
+  private Pipeline pipeline(boolean isMerge) {
     var groupBy = keys.stream().map(expressions::translate).map(TikvAggregates::groupKey).toList();
     List<String> names = input.output().stream().map(Attribute::name).toList();
     var step = new PlanStep.PartialAggregation(groupBy, calls.stream().map(Call::call).toList());
@@ -159,9 +164,9 @@ final class Aggregations {
             .distinct()
             .toList();
     double groups = groups(input, keys);
+    String text = isMerge ? "final aggregate" : describe(step, names);
     if (distinct.isEmpty()) {
-      return Pipeline.of(
-          new Pipeline.Aggregated(input.pipeline(), step, describe(step, names), groups));
+      return Pipeline.of(new Pipeline.Aggregated(input.pipeline(), step, text, groups));
     }
     NotPushableException.unless(
         distinct.size() == 1, "it has DISTINCT aggregates of several values");
@@ -172,8 +177,7 @@ final class Aggregations {
                 .toList(),
             calls.stream().filter(each -> !each.distinct()).map(Call::call).toList());
     Pipeline deduplicated =
-        Pipeline.of(
-            new Pipeline.Aggregated(input.pipeline(), inner, describe(inner, names), input.rows()));
+        Pipeline.of(new Pipeline.Aggregated(input.pipeline(), inner, "distinct", input.rows()));
     List<DataType> types = deduplicated.types();
     var references =
         IntStream.range(0, types.size())
@@ -193,7 +197,7 @@ final class Aggregations {
               each.call().type()));
     }
     var outer = new PlanStep.PartialAggregation(references.subList(0, keys.size()), merges);
-    return Pipeline.of(new Pipeline.Aggregated(deduplicated, outer, describe(step, names), groups));
+    return Pipeline.of(new Pipeline.Aggregated(deduplicated, outer, text, groups));
   }
 
   private static double groups(PlannedRows input, List<Expression> keys) {

@@ -22,6 +22,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Descending$;
@@ -64,8 +65,12 @@ public final class PipelinePlanner {
   private final Map<LogicalPlan, Optional<PlannedRows>> vectorized = new IdentityHashMap<>();
   private final Map<LogicalPlan, PlannedRows> hosted = new IdentityHashMap<>();
 
-  PipelinePlanner(boolean hostHasOperators) {
+  /** The scans below any join. */
+  private final Set<TikvScan> joined = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  PipelinePlanner(LogicalPlan plan, boolean hostHasOperators) {
     this.hostHasOperators = hostHasOperators;
+    Trees.nodesWithSubqueries(plan, Join.class).forEach(join -> joined.addAll(scansOf(join)));
   }
 
   /**
@@ -73,7 +78,7 @@ public final class PipelinePlanner {
    * PipelineScan}. The other operators remain for the host, also those below a pipeline.
    */
   public static LogicalPlan vectorize(LogicalPlan plan) {
-    return new PipelinePlanner(true).rewrite(plan, NO_LIMIT);
+    return new PipelinePlanner(plan, true).rewrite(plan, NO_LIMIT);
   }
 
   /** Rewrites a node of which only the first {@code limit} rows are read. */
@@ -203,9 +208,7 @@ public final class PipelinePlanner {
             .map(PlannedRows::rows)
             .orElseGet(
                 () ->
-                    scans.isEmpty()
-                        ? OTHER_ROWS
-                        : scans.stream().mapToDouble(PipelinePlanner::rowsOf).sum());
+                    scans.isEmpty() ? OTHER_ROWS : scans.stream().mapToDouble(this::rowsOf).sum());
     rows *= original instanceof Filter ? PlannedRows.SELECTIVITY : 1;
     rows =
         original.maxRows().isDefined()
@@ -259,10 +262,13 @@ public final class PipelinePlanner {
         Pipeline.of(new Pipeline.Scan(scan, types, rowsOf(scan))), output, domains, calls);
   }
 
-  private static double rowsOf(TikvScan scan) {
+  private double rowsOf(TikvScan scan) {
     // A pushed aggregation below a join usually groups by the join's keys, which have many values.
     long rows =
-        scan.estimateRowsSent(Math.max(1, scan.estimateRowsRead() / Aggregations.ROWS_PER_GROUP));
+        scan.estimateRowsSent(
+            joined.contains(scan)
+                ? Math.max(1, scan.estimateRowsRead() / Aggregations.ROWS_PER_GROUP)
+                : TikvScan.UNKNOWN_GROUPS);
     return Math.max(1, rows * (scan.joinSide().filtersGroups() ? HAVING_SELECTIVITY : 1));
   }
 
@@ -277,7 +283,8 @@ public final class PipelinePlanner {
     PlannedRows rows = split.map(halves -> Aggregations.partial(halves, input)).orElse(input);
     Aggregate merge = split.map(halves -> halves.merge(aggregate.child())).orElse(aggregate);
     Optional<Aggregations.Groups> groups =
-        NotPushableException.attempt(() -> Aggregations.complete(merge, rows, floatingSum));
+        NotPushableException.attempt(
+            () -> Aggregations.complete(merge, rows, floatingSum, isMerge || split.isPresent()));
     if (groups.isEmpty()) {
       PartialAggregate halves =
           split.orElseThrow(
@@ -289,7 +296,7 @@ public final class PipelinePlanner {
     }
     PlannedRows merged = groups.get().rows();
     List<NamedExpression> results = groups.get().results();
-    return NotPushableException.attempt(() -> merged.project(results))
+    return NotPushableException.attempt(() -> merged.project(results, /* shown= */ false))
         .orElseGet(
             () ->
                 hostRows(

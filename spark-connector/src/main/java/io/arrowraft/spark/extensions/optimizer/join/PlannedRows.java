@@ -125,6 +125,11 @@ record PlannedRows(
   }
 
   PlannedRows project(List<? extends NamedExpression> columns) {
+    return project(columns, /* shown= */ true);
+  }
+
+  /** Like {@link #project(List)}, for expressions that {@code EXPLAIN} may omit. */
+  PlannedRows project(List<? extends NamedExpression> columns, boolean shown) {
     List<Attribute> result = columns.stream().map(NamedExpression::toAttribute).toList();
     List<Expression> values =
         columns.stream()
@@ -140,7 +145,7 @@ record PlannedRows(
                         : expressions.translate(value))
             .toList();
     List<Expression> computed =
-        values.stream().filter(value -> !(value instanceof Attribute)).toList();
+        values.stream().filter(value -> shown && !(value instanceof Attribute)).toList();
     if (translated.equals(output.stream().map(column -> reference(column, output)).toList())) {
       return with(pipeline, result, values);
     }

@@ -55,7 +55,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
         || !plan.containsPattern(TreePattern.JOIN())) {
       return plan;
     }
-    return rewrite(plan, new PipelinePlanner(false));
+    return rewrite(plan, new PipelinePlanner(plan, false));
   }
 
   private static LogicalPlan rewrite(LogicalPlan node, PipelinePlanner planner) {
