@@ -102,6 +102,9 @@ class StatisticsIT {
     assertThat(found.of(columns.get(2)).orElseThrow().distinct()).isEqualTo(10);
     assertThat(found.of(columns.get(3))).isEmpty();
     assertThat(stored("d0")).isEqualTo(TableStatistics.NONE);
+
+    // The histogram of the key replaces a count of the range.
+    sql.rows("ANALYZE TABLE facts");
     assertThat(sql.rows("EXPLAIN SELECT note FROM facts WHERE kind = 3 AND id >= 35000").get(0))
         .containsPattern("read about 3[3-6],... rows and return about 3,[2-7].. rows");
   }
