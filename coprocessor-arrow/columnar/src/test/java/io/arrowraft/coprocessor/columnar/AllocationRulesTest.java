@@ -61,7 +61,7 @@ class AllocationRulesTest {
           "a constant of the plan, or an index of its columns",
           "LiteralVectors.bytesOf Expressions.columnsOf Like.bytesOf Like.parse CaseTable.decode"
               + " CaseTable.<init> ZoneRulesCodec.decode LambdaFunction.<init>"
-              + " CompleteGroupFilter.<init> CollationFunction.<init>",
+              + " CompleteGroupFilter.<init> CollationFunction.<init> BuildRowsCodec.decode",
           "the size of a number, a digest or a time unit name",
           "RowFunctionEvaluator.set HllRegister.hash DateTrunc.nameOf Envelope.begin Envelope.open",
           "one scalar of a stored variant",
@@ -73,7 +73,8 @@ class AllocationRulesTest {
           "a number for each row of one chunk",
           "PackedKeys$Builder.build",
           "not called by a store",
-          "CaseTable.encode CaseTable.candidates ZoneRulesCodec.encode EncodedBatch.toByteArray");
+          "CaseTable.encode CaseTable.candidates ZoneRulesCodec.encode EncodedBatch.toByteArray"
+              + " BatchReader.of RowOrder.of");
 
   @Test
   void onlyAllowlistedMethodsAllocateOutsideMemoryBudget() throws Exception {

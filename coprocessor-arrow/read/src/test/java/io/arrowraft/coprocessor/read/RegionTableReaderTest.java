@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.BuildSide;
+import io.arrowraft.coprocessor.plan.JoinType;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.coprocessor.read.ScriptedStores.ScriptedFailure;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -84,6 +88,33 @@ class RegionTableReaderTest {
       assertThat(reader.statistics().rowsScanned()).isEqualTo(100);
       assertThat(reader.statistics().rowsReturned()).isEqualTo(100);
       assertThat(reader.statistics().retries()).isZero();
+    }
+  }
+
+  @Test
+  void sendsALargeBuildSideOnceToEachStoreUnlessItIsDropped() {
+    LongStream.range(1, 10).forEach(region -> stores.splitAt(10 * region));
+    int bytes = 100_000;
+    BuildSide side =
+        new BuildSide(
+            new UUID(1, 2),
+            List.of(DataType.BIGINT),
+            List.of(0),
+            Optional.of(Bytes.wrap(new byte[bytes])));
+    Plan join =
+        SCAN.then(
+            new PlanStep.HashJoin(JoinType.SEMI, List.of(0), side, Optional.empty(), List.of(0)));
+    for (int reader = 0; reader < 2; reader++) {
+      try (TableReader rows = open(join)) {
+        assertThat(drain(rows)).isEqualTo(ALL);
+      }
+    }
+    assertThat(stores.requests).filteredOn(request -> request.getData().size() > bytes).hasSize(2);
+
+    try (TableReader rows = open(join)) {
+      stores.haveBuildRows.clear();
+      assertThat(drain(rows)).isEqualTo(ALL);
+      assertThat(rows.statistics().retries()).isPositive();
     }
   }
 

@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.read;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
@@ -52,8 +53,10 @@ import java.nio.channels.Channels;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.arrow.memory.BufferAllocator;
@@ -96,6 +99,9 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
 
   final ArrayDeque<ScriptedFailure> script = new ArrayDeque<>();
   final List<Request> requests = new ArrayList<>();
+
+  /** The stores that have received the rows of a build side. */
+  final Set<Long> haveBuildRows = new HashSet<>();
 
   /** The number of streams that the reader cancelled before they completed. */
   final AtomicInteger cancelled = new AtomicInteger();
@@ -278,6 +284,20 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
       Optional<ScriptedFailure> scriptedFailure;
       synchronized (ScriptedStores.this) {
         requests.add(request);
+        for (BuildSide side :
+            PlanCodec.decode(request.getData().toByteArray()).plan().buildSides()) {
+          long store = request.getContext().getPeer().getStoreId();
+          if (side.rows().isPresent()) {
+            haveBuildRows.add(store);
+          } else if (!haveBuildRows.contains(store)) {
+            prepared.add(
+                Response.newBuilder()
+                    .setOtherError("missing")
+                    .setPlanError(PlanRequest.BUILD_SIDE_MISSING)
+                    .build());
+            return;
+          }
+        }
         if (chunkStore != 0 && request.getAcceptRedirect()) {
           long peerId = 1_000 * chunkStore + request.getContext().getRegionId();
           Peer follower = Peer.newBuilder().setId(peerId).setStoreId(chunkStore).build();

@@ -6,6 +6,7 @@ import io.arrowraft.runtime.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -27,7 +28,7 @@ final class ManualLoop implements EventLoop, TimeSource {
   void runNext() {
     if (!due.isEmpty()) {
       now = due.firstKey();
-      due.remove(now).forEach(Runnable::run);
+      List.copyOf(due.remove(now)).forEach(Runnable::run);
     }
   }
 

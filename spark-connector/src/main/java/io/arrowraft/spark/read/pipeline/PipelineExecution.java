@@ -18,12 +18,12 @@ import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.read.PipelineInput;
 import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.table.DataType;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -53,7 +53,7 @@ final class PipelineExecution implements AutoCloseable {
 
   private static final int HOST_BATCH_BYTES = 1 << 20;
   private static final int ROWS_PER_THREAD_MIN = 50_000;
-  private static final SecureRandom IDS = new SecureRandom();
+  private static final SystemRandom RANDOM = new SystemRandom();
 
   private final PipelineRun run;
   private final PipelineHost host;
@@ -146,7 +146,7 @@ final class PipelineExecution implements AutoCloseable {
         if (rows.isEmpty()) {
           return Optional.empty();
         }
-        UUID id = new UUID(IDS.nextLong(), IDS.nextLong());
+        UUID id = newId();
         sent.put(id, rows.get().unsafeArray());
         bytesLeft -= rows.get().length();
         operator =
@@ -157,6 +157,12 @@ final class PipelineExecution implements AutoCloseable {
     }
     TikvScan scan = ((Pipeline.Scan) part.source()).scan();
     return scan.pipelineInput().then(steps, sent).map(input -> run.start(scan, input));
+  }
+
+  /** Returns an unpredictable id. Each generator has a seed from the operating system. */
+  private static UUID newId() {
+    return new UUID(
+        RANDOM.generator("build side").nextLong(), RANDOM.generator("build side").nextLong());
   }
 
   /** Starts the source of the steps before {@code end}. */

@@ -51,7 +51,7 @@ public final class BuildRowsCodec {
     }
     return out.full
         ? Optional.empty()
-        : Optional.of(Bytes.wrap(Arrays.copyOf(out.buffer.array(), out.buffer.position())));
+        : Optional.of(Bytes.wrap(memory.resize(out.buffer.array(), out.buffer.position())));
   }
 
   private static final class Output {

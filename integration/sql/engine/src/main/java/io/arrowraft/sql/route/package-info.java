@@ -8,8 +8,9 @@
  *       restrictions of {@code PlanSources}. {@code MemoryFallback} corrects a wrong choice.
  *   <li>{@code PlanBinder} puts the values and the connector's tables into a cached plan.
  *   <li>{@code CoprocessorRoute} pushes operators down ({@code PushedPlan}), and reads the scans as
- *       rows ({@code ScanRows}) or as Arrow batches ({@code ScanBatches}). {@code
- *       TransactionWrites} gives the scans the uncommitted rows.
+ *       rows ({@code ScanRows}) or as Arrow batches ({@code ScanBatches}). {@code PipelineRows}
+ *       reads its vectorized joins, aggregations and sorts. {@code TransactionWrites} gives the
+ *       scans the uncommitted rows.
  *   <li>{@code SparkRoute} hands a plan to the application in {@link io.arrowraft.sql.route.spark}.
  *   <li>{@code AnalyticsQueue} and {@code AnalyticalRun} admit and cancel the work of both routes.
  * </ol>
@@ -29,6 +30,7 @@
  * </ol>
  *
  * <p>Threading: the router is shared. A query and its result are confined to the statement's
- * thread. The coprocessor route starts no threads.
+ * thread. Vectorized pipelines also use the shared workers of the coprocessor route, but only while
+ * the statement computes.
  */
 package io.arrowraft.sql.route;
