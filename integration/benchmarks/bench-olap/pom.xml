@@ -23,6 +23,7 @@
   <dependencies>
     <!-- Brings in Spark, the connector and TPC-H, in the versions that the launcher uses. -->
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-cli</artifactId></dependency>
+    <dependency><groupId>io.trino.tpcds</groupId><artifactId>tpcds</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><scope>runtime</scope></dependency>
@@ -42,6 +43,24 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/dependencies.txt</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Unpack only the queries. On the class path, this jar would add its data sources and settings to every session. -->
+            <id>tpcds-queries</id>
+            <phase>generate-resources</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.spark</groupId>
+                  <artifactId>spark-sql_${scala.binary.version}</artifactId>
+                  <version>${spark.version}</version>
+                  <classifier>tests</classifier>
+                  <includes>tpcds/*.sql</includes>
+                  <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>

@@ -29,27 +29,18 @@ public final class Benchmarks {
    */
   private static final Map<String, String> WITH_SPARK =
       new TreeMap<>(
-          Map.of(
-              "olap",
-              "OlapBench",
-              "first-query",
-              "FirstQueryBench",
-              "ch",
-              "ChBench",
-              "htap",
-              "HtapBench",
-              "nested",
-              "NestedBench",
-              "sql-olap",
-              "SqlOlapBench",
-              "scale",
-              "scale.ScaleBench",
-              "scale-pd",
-              "scale.PlacementBench",
-              "scale-planning",
-              "scale.PlanningBench",
-              "scale-executors",
-              "scale.ExecutorsBench"));
+          Map.ofEntries(
+              Map.entry("olap", "OlapBench"),
+              Map.entry("tpcds", "TpcdsBench"),
+              Map.entry("first-query", "FirstQueryBench"),
+              Map.entry("ch", "ChBench"),
+              Map.entry("htap", "HtapBench"),
+              Map.entry("nested", "NestedBench"),
+              Map.entry("sql-olap", "SqlOlapBench"),
+              Map.entry("scale", "scale.ScaleBench"),
+              Map.entry("scale-pd", "scale.PlacementBench"),
+              Map.entry("scale-planning", "scale.PlanningBench"),
+              Map.entry("scale-executors", "scale.ExecutorsBench")));
 
   private static final Duration OLAP_TIMEOUT = Duration.ofHours(12);
 

@@ -12,7 +12,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
-/** A Spark session in which the TPC-H tables are views of one data source. */
+/** A Spark session in which the benchmark's tables are views of one data source. */
 record SparkTarget(SparkSession session) implements SqlTarget {
   static SparkTarget over(
       SparkSession spark, BiFunction<SparkSession, TpchTable<?>, Dataset<Row>> source) {
@@ -26,13 +26,17 @@ record SparkTarget(SparkSession session) implements SqlTarget {
   @Override
   public TimedQueryResult query(String sql) {
     long start = System.nanoTime();
-    List<Row> rows = collect(session.sql(sql));
+    Dataset<Row> query = session.sql(sql);
+    query.queryExecution().executedPlan();
+    Duration planning = Duration.ofNanos(System.nanoTime() - start);
+    List<Row> rows = collect(query);
     Duration took = Duration.ofNanos(System.nanoTime() - start);
     return new TimedQueryResult(
         rows.stream()
             .map(row -> IntStream.range(0, row.size()).mapToObj(row::get).toList())
             .toList(),
-        took);
+        took,
+        planning);
   }
 
   /**

@@ -22,6 +22,10 @@ final class SystemComparison {
   private final StoreProcesses stores;
   private final RoundSchedule turns;
   private final Map<OlapQuery, Map<SystemName, Timings>> measured = new LinkedHashMap<>();
+
+  /** The sum of the queries' median planning times, in milliseconds. */
+  private final Map<SystemName, Double> planning = new EnumMap<>(SystemName.class);
+
   private final Set<String> wrong = new TreeSet<>();
 
   SystemComparison(Map<SystemName, SqlTarget> targets, StoreProcesses stores, RoundSchedule turns) {
@@ -43,6 +47,10 @@ final class SystemComparison {
         "geomean",
         system -> format("%.3fx", meanRatio(system)),
         Collections.nCopies(rest.size(), ""));
+    System.out.println(
+        format(
+            "%nPlanning took %,.0f ms on parquet and %,.0f ms on columns, for one run of each query.",
+            planning.get(SystemName.PARQUET), planning.get(SystemName.COLUMNS)));
     System.out.printf(
         "%n%s%n", wrong.isEmpty() ? "All results match Parquet." : "WRONG RESULTS: " + wrong);
     return wrong.isEmpty();
@@ -59,20 +67,26 @@ final class SystemComparison {
   private void measure(OlapQuery query) throws IOException, InterruptedException {
     TimedQueryResult expected = targets.get(SystemName.PARQUET).query(query.sql());
     StoreProcesses.RowsRead before = stores.rowsRead();
-    Duration cold = runAndCheck(SystemName.COLUMNS, query, expected);
+    Duration cold = runAndCheck(SystemName.COLUMNS, query, expected).elapsed();
     String coldShare = stores.rowsRead().shareOfChunksSince(before);
     long buildStart = System.nanoTime();
     stores.awaitChunks();
     double buildSeconds = (System.nanoTime() - buildStart) / 1e9;
 
     Map<SystemName, Timings> timings = new EnumMap<>(SystemName.class);
+    Map<SystemName, Timings> plans = new EnumMap<>(SystemName.class);
     targets.keySet().forEach(system -> timings.put(system, new Timings()));
     before = stores.rowsRead();
     for (List<SystemName> round = turns.next(timings);
         !round.isEmpty();
         round = turns.next(timings)) {
-      round.forEach(system -> timings.get(system).add(runAndCheck(system, query, expected)));
+      for (SystemName system : round) {
+        TimedQueryResult result = runAndCheck(system, query, expected);
+        timings.get(system).add(result.elapsed());
+        plans.computeIfAbsent(system, first -> new Timings()).add(result.planning());
+      }
     }
+    plans.forEach((system, times) -> planning.merge(system, times.medianMillis(), Double::sum));
     measured.put(query, timings);
     print(
         query.name(),
@@ -84,14 +98,15 @@ final class SystemComparison {
             verdict(query)));
   }
 
-  private Duration runAndCheck(SystemName system, OlapQuery query, TimedQueryResult expected) {
+  private TimedQueryResult runAndCheck(
+      SystemName system, OlapQuery query, TimedQueryResult expected) {
     TimedQueryResult result = targets.get(system).query(query.sql());
     Optional<String> difference = result.differenceFrom(expected);
     String what = query.name() + " on " + system;
     if (difference.isPresent() && wrong.add(what)) {
       System.out.println("WRONG: " + what + ": " + difference.get());
     }
-    return result.elapsed();
+    return result;
   }
 
   private String cell(OlapQuery query, SystemName system) {

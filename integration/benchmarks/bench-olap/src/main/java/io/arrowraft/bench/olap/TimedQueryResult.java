@@ -8,10 +8,18 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** The rows that a query returned, and the time from submitting it to receiving the last row. */
-record TimedQueryResult(List<List<Object>> rows, Duration elapsed) {
+/**
+ * The rows that a query returned, and the time from submitting it to receiving the last row.
+ *
+ * @param planning the part of that time until Spark had a physical plan; zero for other systems
+ */
+record TimedQueryResult(List<List<Object>> rows, Duration elapsed, Duration planning) {
   /** DuckDB divides decimals as doubles, where Spark rounds to six places or more. */
   private static final double QUOTIENT_TOLERANCE = 1e-6;
+
+  TimedQueryResult(List<List<Object>> rows, Duration elapsed) {
+    this(rows, elapsed, Duration.ZERO);
+  }
 
   /**
    * Describes the first difference from the expected result, if any. Ignores row order, because
