@@ -108,8 +108,9 @@ final class SharedSubplans {
         left
             && (!right
                 || join.left().stats().sizeInBytes().$less(join.right().stats().sizeInBytes()));
+    boolean broadcasts = (left || right) && join.hint().equals(JoinHint.NONE());
     boolean hasExchange =
-        (left || right) && join.hint().equals(JoinHint.NONE())
+        broadcasts
             ? ofLeft == buildsLeft
             : ScanInput.ofRows(ofLeft ? join.left() : join.right()).isEmpty();
     var keys = ExtractEquiJoinKeys.unapply(join);
