@@ -99,7 +99,7 @@ public enum ConnectorOption {
       Group.READ,
       atLeast(0),
       100_000,
-      "Minimum number of rows in the largest table of a join for the join to be pushed down."),
+      "Minimum number of rows in the largest table of a join for the join, or an aggregation below it, to be pushed down."),
   JOINS_ROWS_MAX(
       "pushdown.joins.rows.max",
       Group.READ,

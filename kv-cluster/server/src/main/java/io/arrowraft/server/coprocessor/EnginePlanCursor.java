@@ -84,8 +84,7 @@ final class EnginePlanCursor implements PlanCursor {
   public StepResult next() {
     try {
       if (executor == null) {
-        var tables =
-            joins.tablesOf(plan.plan(), limits.totalBytesMax(), new WorkMeter(source::isCancelled));
+        var tables = joins.tablesOf(plan.plan(), new WorkMeter(source::isCancelled));
         executor = CoprocessorExecutor.open(plan, tables, source, allocator, limits, memory);
       }
       Optional<EncodedBatch> batch = executor.next(FILLS_PER_PIECE);

@@ -73,14 +73,16 @@ final class JoinTables implements AutoCloseable {
     /**
      * Returns the tables of a plan by id, and builds those that are missing.
      *
-     * @param bytesMax the limit on the memory of all of them
      * @throws PlanRejectedException if the store lacks a table whose rows the plan omits
      */
-    Map<UUID, JoinTable> tablesOf(Plan plan, long bytesMax, WorkMeter meter) {
+    Map<UUID, JoinTable> tablesOf(Plan plan, WorkMeter meter) {
       if (tables.isEmpty()) {
         for (BuildSide side : plan.buildSides()) {
           Entry entry =
-              acquire(side, bytesMax - used.stream().mapToLong(each -> each.bytes).sum(), meter);
+              acquire(
+                  side,
+                  JoinTable.PLAN_BYTES_MAX - used.stream().mapToLong(each -> each.bytes).sum(),
+                  meter);
           used.add(entry);
           if (tables.put(side.id(), entry.table) != null) {
             throw new PlanRejectedException(

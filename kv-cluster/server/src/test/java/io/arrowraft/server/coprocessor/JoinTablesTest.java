@@ -47,7 +47,7 @@ class JoinTablesTest {
   }
 
   private static Map<UUID, JoinTable> use(JoinTables.Lease lease, Plan plan) {
-    return lease.tablesOf(plan, POOL_BYTES, new WorkMeter(() -> false));
+    return lease.tablesOf(plan, new WorkMeter(() -> false));
   }
 
   private Map<UUID, JoinTable> useBriefly(Plan plan) {

@@ -2,6 +2,7 @@ package io.arrowraft.spark.extensions.cache;
 
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.read.TimestampedScan;
+import io.arrowraft.spark.read.pipeline.PipelineScan;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,12 +47,14 @@ final class CacheExpiry {
     }
     Stream<QueryTimestamp> own = Stream.empty();
     if (plan instanceof BatchScanExec read && read.scan() instanceof TimestampedScan scan) {
-      own = Stream.of(scan.timestamp()).filter(timestamp -> !timestamp.isUserSpecified());
+      own = Stream.of(scan.timestamp());
+    } else if (plan instanceof BatchScanExec read && read.scan() instanceof PipelineScan join) {
+      own = join.pipeline().scans().stream().map(TimestampedScan::timestamp);
     } else if (plan instanceof InMemoryTableScanExec read) {
       own = timestampsNeeded(read.relation());
     }
     return Stream.concat(
-        own,
+        own.filter(timestamp -> !timestamp.isUserSpecified()),
         Stream.concat(Trees.list(plan.children()).stream(), Trees.list(plan.subqueries()).stream())
             .flatMap(CacheExpiry::timestampsOf));
   }

@@ -89,9 +89,13 @@ final class StoreAggregateBuilder {
       return CollationCalls.sortKeyOf(
           key(value.children().head()), CollationCalls.collationOf(value));
     }
-    return keys.computeIfAbsent(
-        TikvAggregates.groupKey(bytesOf(value)),
-        key -> Trees.attribute("group_col_" + keys.size(), value.dataType(), value.nullable()));
+    Attribute column =
+        keys.computeIfAbsent(
+            TikvAggregates.groupKey(bytesOf(value)),
+            key -> Trees.attribute("group_col_" + keys.size(), value.dataType(), value.nullable()));
+    NotPushableException.unless(
+        column.dataType().equals(value.dataType()), "it groups by a string under two collations");
+    return column;
   }
 
   Attribute add(AggregateCall call) {

@@ -35,8 +35,17 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
   /** All pushed joins of the process together may use the heap's size divided by this number. */
   private static final int HEAP_SHARE = 4;
 
-  /** Heap bytes of a value of the result, as an object in a row and as its copy in a task. */
-  private static final int VALUE_BYTES = 48;
+  /** Maximum size of a result that the driver computes. Spark sends its rows within the tasks. */
+  private static final long RESULT_BYTES_MAX = 32L << 20;
+
+  /** Heap bytes of a value of the result, excluding the contents of a string. */
+  private static final int VALUE_BYTES = 24;
+
+  /**
+   * Limits the driver's CPU time to several seconds, because Spark can cancel only jobs. The engine
+   * checks for cancellation about once for each batch.
+   */
+  private static final int CHECKS_MAX = 200_000;
 
   private static final AtomicLong RESERVED_BYTES = new AtomicLong();
 
@@ -50,10 +59,17 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
       if (inStores.isPresent()) {
         return new DriverExecution(inStores, Optional.empty());
       }
+      if (execution.sourceRows() > 2.0 * rowsMax) {
+        throw new TooLarge("its build sides do not fit in a request");
+      }
       List<InternalRow> result = new ArrayList<>();
       PipelineHost.Rows rows = execution.rows();
+      long bytes = 0;
       for (InternalRow row = rows.next(); row != null; row = rows.next()) {
-        driver.reserve(sizeOf(row, output));
+        bytes += sizeOf(row, output);
+        if (bytes > RESULT_BYTES_MAX) {
+          throw new TooLarge("its result has more than " + RESULT_BYTES_MAX + " bytes");
+        }
         result.add(row);
       }
       return replacedBy(
@@ -81,10 +97,9 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
       Object value = row.get(c, columns.get(c).dataType());
       bytes +=
           VALUE_BYTES
-              + 2L
-                  * (value instanceof UTF8String text
-                      ? text.numBytes()
-                      : value instanceof byte[] binary ? binary.length : 0);
+              + (value instanceof UTF8String text
+                  ? text.numBytes()
+                  : value instanceof byte[] binary ? binary.length : 0);
     }
     return bytes;
   }
@@ -103,6 +118,7 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
     private final double rowsMax;
     private long received;
     private long reserved;
+    private int checks;
 
     Driver(double rowsMax) {
       this.rowsMax = rowsMax;
@@ -128,6 +144,8 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
     public void checkCancelled() {
       if (Thread.currentThread().isInterrupted()) {
         throw new CancellationException("Interrupted while computing a pushed join");
+      } else if (++checks > CHECKS_MAX) {
+        throw new TooLarge("the driver has joined too many pairs of rows");
       }
     }
 

@@ -45,9 +45,6 @@ final class PipelineExecution implements AutoCloseable {
   /** Maximum encoded size of the build sides in one plan. The rest of a plan is for key sets. */
   static final int SENT_BYTES_MAX = PlanCodec.PLAN_BYTES_MAX / 4 * 3;
 
-  /** Maximum heap size of those build sides, well below the memory that a store grants any plan. */
-  private static final long SENT_HEAP_BYTES_MAX = 24L << 20;
-
   /** A worker emits partial groups at this size, because larger tables miss the CPU caches. */
   private static final long PARTIAL_BYTES_MAX = 4L << 20;
 
@@ -94,11 +91,7 @@ final class PipelineExecution implements AutoCloseable {
         continue;
       }
       Pipeline.Build build = pipeline.build(step);
-      double probeRows =
-          buffered != null && step == first
-              ? buffered.count()
-              : run.filters.rowsBefore(pipeline, step, fraction);
-      if (run.filters.readsProbeFirst(build, probeRows)) {
+      if (run.filters.readsProbeFirst(build, run.filters.rowsBefore(pipeline, step, fraction))) {
         BufferedRows probe = new BufferedRows(pipeline.before(step).types(), memory);
         drain(step, probe::append);
         buffered = probe;
@@ -121,15 +114,19 @@ final class PipelineExecution implements AutoCloseable {
     return inStores(pipeline, rowsMax);
   }
 
+  /** Returns the estimated number of rows that this process would read from the stores next. */
+  double sourceRows() {
+    return buffered == null && pipeline.source() instanceof Pipeline.Scan
+        ? run.filters.sourceRows(pipeline)
+        : 0;
+  }
+
   private Optional<PipelineInput> inStores(Pipeline part, double rowsMax) {
     List<BufferedRows> sides =
         Arrays.stream(builds, 0, part.steps().size()).filter(Objects::nonNull).toList();
     if (buffered != null
         || !part.mayRunInStores()
-        || sides.stream()
-                .mapToLong(side -> side.count() * (side.width() + 2L) * 2 * Long.BYTES)
-                .sum()
-            > 2 * SENT_HEAP_BYTES_MAX
+        || !JoinTable.fitInStore(sides)
         || !(run.filters.sourceRows(part) > rowsMax
             || run.filters.pays(
                 part, fraction, sides.stream().mapToLong(BufferedRows::count).sum()))) {

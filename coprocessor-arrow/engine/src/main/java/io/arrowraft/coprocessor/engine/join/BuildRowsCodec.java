@@ -6,6 +6,7 @@ import io.arrowraft.coprocessor.engine.vector.BufferedRows;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.Dictionary;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
+import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -158,12 +159,10 @@ public final class BuildRowsCodec {
     if (column instanceof LongVector numbers) {
       numbers(in, count, numbers.values);
       numbers(in, count, scratch);
-      boolean mayBeWide = type instanceof DataType.Decimal decimal && !decimal.fitsLong();
-      boolean isBoolean = type.kind() == DataType.Kind.BOOLEAN;
       for (int row = 0; row < count; row++) {
         long low = numbers.values[row];
-        require((mayBeWide || scratch[row] == 0) && (!isBoolean || low >>> 1 == 0));
         numbers.set(row, low, scratch[row] ^ (low >> 63));
+        require(isInRange(numbers, row));
       }
     } else if (column instanceof DoubleVector numbers) {
       numbers(in, count, scratch);
@@ -177,6 +176,27 @@ public final class BuildRowsCodec {
       }
     }
     return column;
+  }
+
+  /** Kernels rely on the range of a type. */
+  private static boolean isInRange(LongVector numbers, int row) {
+    long value = numbers.values[row];
+    boolean narrow = numbers.highAt(row) == value >> 63;
+    if (numbers.type instanceof DataType.Decimal decimal) {
+      return decimal.fitsLong()
+          ? narrow
+              && value > -Int128.power(decimal.precision())
+              && value < Int128.power(decimal.precision())
+          : narrow || Int128.fits(numbers.bigAt(row), decimal.precision());
+    }
+    return narrow
+        && switch (numbers.type.kind()) {
+          case BOOLEAN -> value >>> 1 == 0;
+          case TINYINT -> value == (byte) value;
+          case SMALLINT -> value == (short) value;
+          case INTEGER, DATE -> value == (int) value;
+          default -> true;
+        };
   }
 
   private static void strings(

@@ -8,6 +8,7 @@ import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.keys.Bytes;
 import java.util.List;
@@ -19,6 +20,14 @@ import java.util.stream.IntStream;
  * indexes the slots directly, without hashing. Immutable.
  */
 public final class JoinTable {
+  /** Maximum heap bytes of all tables that a store builds for one plan. */
+  public static final long PLAN_BYTES_MAX = 64L << 20;
+
+  /** Upper bounds on the heap bytes of a value, and of a row's entries while its table is built. */
+  private static final int VALUE_BYTES_MAX = 17;
+
+  private static final int ENTRY_BYTES_MAX = 44;
+
   /** Ends a chain of rows. */
   static final int NONE = -1;
 
@@ -91,6 +100,18 @@ public final class JoinTable {
                 () -> new PlanException(PlanException.Code.INVALID, "A build side has no rows"));
     return new JoinTable(
         BuildRowsCodec.decode(rows, side.types(), memory, meter), side.keys(), memory, meter);
+  }
+
+  /** Returns whether a store has the memory for the tables of these rows, if they fit in a plan. */
+  public static boolean fitInStore(List<BufferedRows> sides) {
+    long strings = 4L * PlanCodec.PLAN_BYTES_MAX; // in buffers that double, and in dictionaries
+    return strings
+            + sides.stream()
+                .mapToLong(
+                    side ->
+                        (long) side.count() * (ENTRY_BYTES_MAX + VALUE_BYTES_MAX * side.width()))
+                .sum()
+        <= PLAN_BYTES_MAX;
   }
 
   BufferedRows rows() {

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.engine.vector;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.plan.KeyHash;
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
 
@@ -168,7 +169,8 @@ public final class LongVector extends Vector {
 
   @Override
   public long hashAt(int row) {
-    return values[row];
+    long low = values[row];
+    return highAt(row) == low >> 63 ? low : low ^ KeyHash.of(high[row]);
   }
 
   @Override

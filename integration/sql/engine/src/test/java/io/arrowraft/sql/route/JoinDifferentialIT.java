@@ -36,6 +36,14 @@ class JoinDifferentialIT {
   private static final String STAR =
       "SELECT few.s, count(*), sum(facts.d) FROM facts JOIN few ON facts.k = few.k GROUP BY 1 ORDER BY 1";
 
+  /** Queries for which a pushed join once differed from Spark's. */
+  private static final List<String> REDUCED =
+      List.of(
+          // Spark copies the subquery, with the same scan object, to the other side of the outer
+          // join.
+          "SELECT count(*), count(b.d) FROM facts f JOIN many a ON f.k = a.id LEFT JOIN many b ON a.id = b.id AND b.k = 3 WHERE a.id IN (SELECT id FROM facts WHERE d > 1)",
+          "SELECT sum(r) FROM (SELECT k, 1 / d AS r FROM facts) f JOIN many m ON f.k = m.id + 8");
+
   private static String namespace;
 
   private final TestSession session =
@@ -121,6 +129,10 @@ class JoinDifferentialIT {
     assertThat(replacement(limited.sql(misestimated)).orElseThrow().toString()).contains("Join");
     assertThat(rows(pushing.sql(STAR))).isEqualTo(rows(files.sql(STAR)));
     assertThat(replacement(pushing.sql(STAR))).isEmpty();
+
+    for (String sql : REDUCED) {
+      assertThat(rows(pushing.sql(sql))).as(sql).isEqualTo(rows(files.sql(sql)));
+    }
 
     GeneratedJoins joins = new GeneratedJoins(random, /* collations= */ false);
     int pushed = 0;

@@ -161,6 +161,7 @@ class SparkRouteIT {
     ExecutorService threads = Executors.newFixedThreadPool(2);
     try (TestSession running = session.another();
         TestSession queued = session.another()) {
+      running.run("SET arrowraft_route = 'spark'");
       var first =
           CompletableFuture.runAsync(() -> running.fails(SqlError.INTERRUPTED, ENDLESS), threads);
       EventsTable.await("a Spark job", () -> activeJobs() > 0 || first.isDone());

@@ -122,19 +122,13 @@ final class HashJoins {
     List<KeyClass> classes = new ArrayList<>();
     for (int i = 0; i < condition.left().size(); i++) {
       KeyClass equal = new KeyClass();
-      equal.keys.add(key(left, probe, condition.left().get(i)));
-      equal.keys.add(key(right, build, condition.right().get(i)));
+      equal.keys.add(KeyClass.Key.of(condition.left().get(i), left, probe));
+      equal.keys.add(KeyClass.Key.of(condition.right().get(i), right, build));
       classes.add(equal);
     }
     probe = probe.adding(classes.stream().map(equal -> equal.keys.get(0).column()).toList());
     build = build.adding(classes.stream().map(equal -> equal.keys.get(1).column()).toList());
     return step(type, probe, build, classes, condition.residual(), Trees.list(join.output()));
-  }
-
-  /** Returns a key, after checking that the engine compares its values as Spark does. */
-  static KeyClass.Key key(LogicalPlan input, PlannedRows rows, Expression value) {
-    rows.translator().translate(value);
-    return new KeyClass.Key(input, PlannedRows.named(value), rows.domainOf(value));
   }
 
   /**
@@ -215,6 +209,6 @@ final class HashJoins {
                     Optional.of(side))),
         List.copyOf(output),
         domains,
-        probe.calls());
+        probe.scope());
   }
 }

@@ -129,7 +129,7 @@ final class InnerJoins {
         if (!classOf.containsKey(value.canonicalized())) {
           int input = inputOf(value);
           KeyClass own = new KeyClass();
-          own.keys.add(HashJoins.key(inputs.get(input), parts.get(input), value));
+          own.keys.add(KeyClass.Key.of(value, inputs.get(input), parts.get(input)));
           parts.set(input, parts.get(input).adding(List.of(own.keys.get(0).column())));
           classOf.put(value.canonicalized(), own);
           classes.add(own);

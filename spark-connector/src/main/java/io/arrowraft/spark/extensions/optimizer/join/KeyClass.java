@@ -19,18 +19,26 @@ final class KeyClass {
    * A key of one input.
    *
    * @param column an attribute of the input, or an alias of the expression that computes the key
+   * @param targets the scan columns that the values of an equal key may filter
    */
-  record Key(LogicalPlan input, NamedExpression column, PlannedRows.Domain domain) {
-    Attribute attribute() {
-      return column.toAttribute();
+  record Key(NamedExpression column, PlannedRows.Domain domain, List<Pipeline.Target> targets) {
+    /**
+     * Returns a key of an input, after checking that the engine compares its values as Spark does.
+     */
+    static Key of(Expression value, LogicalPlan input, PlannedRows rows) {
+      rows.translator().translate(value);
+      return new Key(
+          PlannedRows.named(value),
+          rows.domainOf(value),
+          KeyLineage.of(value, input).stream()
+              .filter(origin -> !rows.scope().sharedScans().contains(origin.scan()))
+              .filter(origin -> origin.scan().joinSide().isWorthFiltering())
+              .map(origin -> new Pipeline.Target(origin.scan(), origin.position()))
+              .toList());
     }
 
-    /** Returns the scan columns that may be filtered by the values of an equal key. */
-    List<Pipeline.Target> targets() {
-      return KeyLineage.of((Expression) column, input).stream()
-          .filter(origin -> origin.scan().joinSide().isWorthFiltering())
-          .map(origin -> new Pipeline.Target(origin.scan(), origin.position()))
-          .toList();
+    Attribute attribute() {
+      return column.toAttribute();
     }
   }
 

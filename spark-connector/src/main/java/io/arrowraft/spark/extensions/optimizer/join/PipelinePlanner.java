@@ -66,11 +66,36 @@ public final class PipelinePlanner {
   private final Map<LogicalPlan, PlannedRows> hosted = new IdentityHashMap<>();
 
   /** The scans below any join. */
-  private final Set<TikvScan> joined = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<TikvScan> joined = identitySet();
+
+  private final PlannedRows.Scope scope = new PlannedRows.Scope(calls, identitySet());
 
   PipelinePlanner(LogicalPlan plan, boolean hostHasOperators) {
     this.hostHasOperators = hostHasOperators;
-    Trees.nodesWithSubqueries(plan, Join.class).forEach(join -> joined.addAll(scansOf(join)));
+    classifyScans(plan, false, identitySet());
+  }
+
+  private static Set<TikvScan> identitySet() {
+    return Collections.newSetFromMap(new IdentityHashMap<>());
+  }
+
+  /** Skips dynamic pruning subqueries, whose copies of a scan no pipeline reads. */
+  private void classifyScans(LogicalPlan node, boolean belowJoin, Set<TikvScan> seen) {
+    ScanRelations.scanOf(node)
+        .ifPresent(
+            scan -> {
+              if (belowJoin) {
+                joined.add(scan);
+              }
+              if (!seen.add(scan)) {
+                scope.sharedScans().add(scan);
+              }
+            });
+    Trees.list(node.children())
+        .forEach(child -> classifyScans(child, belowJoin || node instanceof Join, seen));
+    Trees.list(node.expressions()).stream()
+        .flatMap(each -> Trees.nodes(each, ScalarSubquery.class).stream())
+        .forEach(subquery -> classifyScans(subquery.plan(), false, seen));
   }
 
   /**
@@ -167,15 +192,9 @@ public final class PipelinePlanner {
   /** Returns whether a node reads a scan, and has the same rows wherever and whenever it runs. */
   private static boolean isSelfContained(LogicalPlan node) {
     return node.deterministic()
-        && !scansOf(node).isEmpty()
+        && !ScanRelations.scansOf(node).isEmpty()
         && Trees.nodesWithSubqueries(node, LogicalPlan.class).stream()
             .noneMatch(each -> each instanceof CTERelationRef || each instanceof UnionLoopRef);
-  }
-
-  static List<TikvScan> scansOf(LogicalPlan node) {
-    return Trees.list(node.collectLeaves()).stream()
-        .flatMap(leaf -> ScanRelations.scanOf(leaf).stream())
-        .toList();
   }
 
   private PlannedRows input(LogicalPlan node) {
@@ -202,7 +221,7 @@ public final class PipelinePlanner {
     NotPushableException.unless(hostHasOperators, "the engine cannot run " + original.nodeName());
     List<Attribute> output = Trees.list(original.output());
     List<DataType> types = PlannedRows.typesOf(output);
-    List<TikvScan> scans = scansOf(original);
+    List<TikvScan> scans = ScanRelations.scansOf(original);
     double rows =
         input
             .map(PlannedRows::rows)
@@ -218,7 +237,7 @@ public final class PipelinePlanner {
         Pipeline.of(new Pipeline.HostRows(plan.get(), scans, types, Math.max(1, rows))),
         output,
         input.map(PlannedRows::domains).orElse(Map.of()),
-        calls);
+        scope);
   }
 
   private PlannedRows translate(LogicalPlan node) {
@@ -259,7 +278,7 @@ public final class PipelinePlanner {
           new PlannedRows.Domain(input.distinctValues(i), input.tableRows()));
     }
     return new PlannedRows(
-        Pipeline.of(new Pipeline.Scan(scan, types, rowsOf(scan))), output, domains, calls);
+        Pipeline.of(new Pipeline.Scan(scan, types, rowsOf(scan))), output, domains, scope);
   }
 
   private double rowsOf(TikvScan scan) {
@@ -313,7 +332,8 @@ public final class PipelinePlanner {
   }
 
   private static boolean allowsFloatingSum(LogicalPlan node) {
-    return scansOf(node).stream().allMatch(scan -> scan.pipelineInput().options().floatingSum());
+    return ScanRelations.scansOf(node).stream()
+        .allMatch(scan -> scan.pipelineInput().options().floatingSum());
   }
 
   private PlannedRows sort(Sort sort, long limit) {

@@ -2,6 +2,7 @@ package io.arrowraft.spark.extensions.optimizer.join;
 
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.spark.extensions.optimizer.CatalystExpressions;
+import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.read.pipeline.Pipeline;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.pushdown.FunctionCallTranslator;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -31,10 +33,15 @@ import org.apache.spark.sql.types.StringType;
  * @param domains for the columns that come from a table
  */
 record PlannedRows(
-    Pipeline pipeline,
-    List<Attribute> output,
-    Map<ExprId, Domain> domains,
-    FunctionCallTranslator calls) {
+    Pipeline pipeline, List<Attribute> output, Map<ExprId, Domain> domains, Scope scope) {
+  /**
+   * What all parts of one plan share.
+   *
+   * @param sharedScans the scan objects that occur in several places, as Spark's copies of a
+   *     subquery do. The keys of one place must not filter them
+   */
+  record Scope(FunctionCallTranslator calls, Set<TikvScan> sharedScans) {}
+
   /** The assumed selectivity of a condition that is not on a table's columns. */
   static final double SELECTIVITY = 1.0 / 3;
 
@@ -79,8 +86,12 @@ record PlannedRows(
     return expressions.stream().map(Trees::sql).collect(Collectors.joining(separator));
   }
 
+  FunctionCallTranslator calls() {
+    return scope.calls();
+  }
+
   CatalystExpressions translator() {
-    return translator(output, calls);
+    return translator(output, calls());
   }
 
   double rows() {
@@ -106,7 +117,7 @@ record PlannedRows(
     for (int i = 0; i < leading.size(); i++) {
       all.put(columns.get(i).exprId(), domainOf(leading.get(i)));
     }
-    return new PlannedRows(other, columns, all, calls);
+    return new PlannedRows(other, columns, all, scope);
   }
 
   Pipeline then(PlanStep step, String text, double rows) {

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.extensions.optimizer.join;
 
 import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.read.pipeline.Pipeline;
 import io.arrowraft.spark.read.pipeline.PipelineScan;
@@ -43,6 +44,9 @@ import org.apache.spark.sql.catalyst.trees.TreePattern;
 public final class StoreJoinRule extends Rule<LogicalPlan> {
   /** Spark must receive at most the rows of the largest table divided by this number. */
   private static final int REDUCTION_MIN = 4;
+
+  /** No join may return more than this many times the rows of the largest table. */
+  private static final int FAN_OUT_MAX = 4;
 
   /** Marks a join that was not pushed down, because Spark repeats the rule. */
   private static final TreeNodeTag<Boolean> DECLINED = new TreeNodeTag<>("arrowraft.joinNotPushed");
@@ -87,7 +91,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
   }
 
   private static boolean isEligible(LogicalPlan node) {
-    List<TikvScan> scans = PipelinePlanner.scansOf(node);
+    List<TikvScan> scans = ScanRelations.scansOf(node);
     return scans.size() == node.collectLeaves().size()
         && Trees.nodes(node, Join.class).stream()
             .allMatch(
@@ -126,7 +130,11 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
   }
 
   private static Optional<LogicalPlan> relation(PlannedRows rows, Supplier<LogicalPlan> fallback) {
-    return NotPushableException.attempt(fallback)
+    return NotPushableException.attempt(
+            () -> {
+              requireInfallibleBeforeJoins(rows);
+              return fallback.get();
+            })
         .flatMap(
             original -> {
               PipelineScan scan = new PipelineScan(rows.pipeline(), rows.output(), original);
@@ -139,24 +147,42 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
   private static boolean pays(PipelineScan scan) {
     Pipeline root = scan.pipeline();
     List<TikvScan> scans = root.scans();
+    long largest = scans.stream().mapToLong(TikvScan::estimateRowsRead).max().orElseThrow();
     boolean inTasks = scan.estimate().runsInStores();
-    // Without keys, a join's work is not proportional to the rows that the estimate counts.
-    boolean hasKeys =
-        root.tree()
+    return root.tree()
             .flatMap(each -> each.steps().stream())
-            .noneMatch(
-                step ->
-                    step.operator() instanceof PlanStep.HashJoin join
-                        && join.probeKeys().isEmpty()
-                        && step.build().orElseThrow().rows().rows() > 1);
-    return hasKeys
-        && root.rows() * REDUCTION_MIN
-            <= scans.stream().mapToLong(TikvScan::estimateRowsRead).max().orElseThrow()
+            .allMatch(step -> isLinear(step, largest))
+        && root.rows() * REDUCTION_MIN <= largest
         && scan.estimate().rowsReceived() - (inTasks ? scan.estimate().rows() : 0)
             <= scans.get(0).pipelineInput().options().joinsRowsMax()
         && scans.stream()
             .skip(inTasks ? 1 : 0)
             .allMatch(each -> each.pipelineInput().suitsDriver());
+  }
+
+  /**
+   * Returns whether a step's work is at most proportional to the largest table. Executors scale.
+   */
+  private static boolean isLinear(Pipeline.Step step, long largest) {
+    return step.rows() <= (double) FAN_OUT_MAX * largest
+        && !(step.operator() instanceof PlanStep.HashJoin join
+            && join.probeKeys().isEmpty()
+            && step.build().orElseThrow().rows().rows() > 1);
+  }
+
+  /**
+   * Requires that no value can fail before a join. Spark computes it only for rows that have a
+   * match, and a task's error, unlike the driver's, does not lead to the original plan.
+   */
+  private static void requireInfallibleBeforeJoins(PlannedRows rows) {
+    boolean beforeJoin = false;
+    for (int i = rows.pipeline().steps().size() - 1; i >= 0; i--) {
+      PlanStep step = rows.pipeline().steps().get(i).operator();
+      beforeJoin |= step instanceof PlanStep.HashJoin;
+      if (beforeJoin && step instanceof PlanStep.Projection projection) {
+        projection.expressions().forEach(rows.calls()::requireInfallible);
+      }
+    }
   }
 
   /** Removes the filters that Spark derives from joins, which a pipeline replaces with its own. */
