@@ -128,12 +128,11 @@ public final class PipelineScan implements Batch, SupportsReportStatistics {
   public boolean equals(Object other) {
     return this == other
         || (other instanceof PipelineScan that
-            && ansi == that.ansi
-            && equivalent.sameResult(that.equivalent));
+            && ansi == that.ansi && pipeline.equals(that.pipeline));
   }
 
   @Override
   public int hashCode() {
-    return output.size();
+    return pipeline.source().hashCode();
   }
 }
