@@ -104,7 +104,7 @@ public enum ConnectorOption {
       "pushdown.joins.rows.max",
       Group.READ,
       atLeast(1),
-      1_000_000,
+      4_000_000,
       "Maximum estimated number of rows that the driver reads for a pushed join. If it reads twice as many, Spark runs the join instead."),
   HEADERS_ROWS_MIN(
       "columnar.headers.rows.min",

@@ -155,7 +155,7 @@ class HashJoinTest {
     return join.probeKeys().stream()
             .allMatch(
                 key ->
-                    pair.get(key) == null || pair.get(WIDTH + key) == null
+                    (pair.get(key) == null || pair.get(WIDTH + key) == null)
                         ? join.type() == JoinType.NULL_AWARE_ANTI
                         : Oracle.compare(pair.get(key), pair.get(WIDTH + key)) == 0)
         && join.residual().stream()

@@ -16,6 +16,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,11 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
     } finally {
       driver.release(driver.reserved);
     }
+  }
+
+  static boolean fits(double rows, StructType columns) {
+    return rows * (VALUE_BYTES * (1.0 + columns.size()) + columns.defaultSize())
+        <= RESULT_BYTES_MAX;
   }
 
   private static DriverExecution replacedBy(LogicalPlan plan) {

@@ -62,6 +62,11 @@ public final class PipelineScan implements Batch, SupportsReportStatistics {
     return estimate;
   }
 
+  /** Returns false if the driver would compute a result that is too large to hand to Spark. */
+  public boolean resultFitsDriver() {
+    return estimate.runsInStores() || DriverExecution.fits(pipeline.rows(), readSchema());
+  }
+
   /**
    * Computes the build sides on the Spark driver, once. Returns the plan that Spark must run
    * instead of the scan's tasks: the result, if the driver has computed it, or the original join.
@@ -128,7 +133,8 @@ public final class PipelineScan implements Batch, SupportsReportStatistics {
   public boolean equals(Object other) {
     return this == other
         || (other instanceof PipelineScan that
-            && ansi == that.ansi && pipeline.equals(that.pipeline));
+            && ansi == that.ansi
+            && pipeline.equals(that.pipeline));
   }
 
   @Override

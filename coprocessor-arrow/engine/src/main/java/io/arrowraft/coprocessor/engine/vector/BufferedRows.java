@@ -88,7 +88,7 @@ public final class BufferedRows {
         entries.copyRow(size, text, row);
         slots[slot] = ++size;
       }
-      codes[row] = slots[slot] - 1;
+      codes[row] = slots[slot] - 1L;
     }
     memory.release((long) Integer.BYTES * slots.length);
     if (row < count) {

@@ -59,10 +59,18 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
         || !plan.containsPattern(TreePattern.JOIN())) {
       return plan;
     }
-    return rewrite(plan, new PipelinePlanner(plan, false));
+    return rewrite(plan, new PipelinePlanner(plan, false), /* joinsLargeScan= */ false);
   }
 
-  private static LogicalPlan rewrite(LogicalPlan node, PipelinePlanner planner) {
+  /**
+   * Pushes the joins of a subtree down.
+   *
+   * @param joinsLargeScan whether Spark joins the node's rows with a large scan. The joins that
+   *     produce these rows then stay in Spark too, because a pushed join would hide the key order
+   *     and the join filters from which Spark's join profits.
+   */
+  private static LogicalPlan rewrite(
+      LogicalPlan node, PipelinePlanner planner, boolean joinsLargeScan) {
     if (!node.containsPattern(TreePattern.JOIN())) {
       return node;
     }
@@ -70,19 +78,27 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
         node instanceof Project project
             && project.child() instanceof Join
             && project.projectList().forall(Attribute.class::isInstance);
-    if ((node instanceof Aggregate || node instanceof Join || prunes) && isEligible(node)) {
+    boolean isCandidate =
+        node instanceof Aggregate || (!joinsLargeScan && (node instanceof Join || prunes));
+    if (isCandidate && isEligible(node)) {
       Optional<LogicalPlan> pushed = pushed(node, planner);
       if (pushed.isPresent()) {
         return pushed.get();
       }
     }
     LogicalPlan result =
-        node.mapChildren(child -> rewrite(child, planner))
+        node.mapChildren(
+                child ->
+                    rewrite(
+                        child,
+                        planner,
+                        !(node instanceof Aggregate)
+                            && (joinsLargeScan || joinsLargeScan(node, child))))
             .transformExpressionsUp(
                 Trees.everywhere(
                     part ->
                         part instanceof ScalarSubquery subquery && !subquery.isCorrelated()
-                            ? subquery.withNewPlan(rewrite(subquery.plan(), planner))
+                            ? subquery.withNewPlan(rewrite(subquery.plan(), planner, false))
                             : part));
     if (result instanceof Join) {
       result.setTagValue(DECLINED, true);
@@ -105,9 +121,17 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
                             .cluster()
                             .address()
                             .equals(scans.get(0).timestamp().cluster().address()))
-        && scans.stream()
-            .anyMatch(
-                scan -> scan.estimateRowsRead() >= scan.pipelineInput().options().joinsRowsMin());
+        && scans.stream().anyMatch(StoreJoinRule::isLarge);
+  }
+
+  private static boolean joinsLargeScan(LogicalPlan node, LogicalPlan child) {
+    return node instanceof Join join
+        && ScanRelations.scansOf(join.left() == child ? join.right() : join.left()).stream()
+            .anyMatch(StoreJoinRule::isLarge);
+  }
+
+  private static boolean isLarge(TikvScan scan) {
+    return scan.estimateRowsRead() >= scan.pipelineInput().options().joinsRowsMin();
   }
 
   private static Optional<LogicalPlan> pushed(LogicalPlan node, PipelinePlanner planner) {
@@ -117,7 +141,9 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
     if (rows == null) {
       return Optional.empty();
     } else if (!(node instanceof Aggregate aggregate)) {
-      return relation(rows, () -> withoutJoinPushDown(input));
+      // Unlike an estimate of groups, which is usually far too high, this one is worth checking.
+      return relation(rows, () -> withoutJoinPushDown(input))
+          .filter(found -> PipelineScan.of(found).orElseThrow().resultFitsDriver());
     } else {
       return PipelinePlanner.split(aggregate, rows)
           .flatMap(
@@ -125,8 +151,20 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
                   relation(
                           Aggregations.partial(split, rows),
                           () -> split.rowByRow(withoutJoinPushDown(input)))
-                      .map(split::merge));
+                      .map(
+                          partial ->
+                              PipelineScan.of(partial).orElseThrow().estimate().runsInStores()
+                                  ? split.merge(partial)
+                                  : complete(aggregate, planner).orElse(split.merge(partial))));
     }
+  }
+
+  /** Returns the final groups, for a join that the driver computes. This saves Spark a shuffle. */
+  private static Optional<LogicalPlan> complete(Aggregate aggregate, PipelinePlanner planner) {
+    LogicalPlan plan = withoutRuntimeFilters(aggregate);
+    return planner
+        .vectorized(plan)
+        .flatMap(rows -> relation(rows, () -> withoutJoinPushDown(plan)));
   }
 
   private static Optional<LogicalPlan> relation(PlannedRows rows, Supplier<LogicalPlan> fallback) {
