@@ -19,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -240,6 +241,16 @@ class PlanCodecTest {
             #6 DECIMAL(15,2), #7 DECIMAL(15,2), #11 DATE, #77 DECIMAL(20,0) unsigned] descending
             """);
     assertThat(plan.columns()).containsExactly(DataType.INTEGER, DataType.decimal(31, 4));
-    assertThat(PlanStep.class.getPermittedSubclasses()).hasSize(5);
+    BuildSide build =
+        new BuildSide(
+            new UUID(1, 2), List.of(DataType.INTEGER, DataType.DATE), List.of(0), Optional.empty());
+    Plan joined =
+        Plan.of(plan.scan())
+            .then(
+                new PlanStep.HashJoin(
+                    JoinType.INNER, List.of(1), build, Optional.empty(), List.of(7, 0)));
+    assertThat(PlanPrinter.print(joined)).startsWith("HashJoin INNER on [#2]\n  TableScan");
+    assertThat(joined.columns()).containsExactly(DataType.DATE, DataType.BIGINT);
+    assertThat(PlanStep.class.getPermittedSubclasses()).hasSize(6);
   }
 }
