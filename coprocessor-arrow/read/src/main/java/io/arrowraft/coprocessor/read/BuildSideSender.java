@@ -62,7 +62,7 @@ final class BuildSideSender {
             > REPEATED_BYTES_MAX;
   }
 
-  /** Returns the encoded plan for a region, which omits large build sides unless told otherwise. */
+  /** Returns the encoded plan for a region. Large build sides are included only on request. */
   Bytes plan(boolean withRows) {
     return encode(read.plan(), withRows || !sendsSeparately);
   }

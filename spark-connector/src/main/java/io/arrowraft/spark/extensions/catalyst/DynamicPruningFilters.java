@@ -2,10 +2,8 @@ package io.arrowraft.spark.extensions.catalyst;
 
 import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.shared.catalyst.Trees;
-import java.util.List;
 import java.util.function.Predicate;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruningSubquery;
-import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
@@ -27,15 +25,11 @@ public final class DynamicPruningFilters {
     if (!(node instanceof Filter filter)) {
       return node;
     }
-    List<Expression> all = Trees.conjuncts(filter.condition());
-    List<Expression> kept =
-        all.stream()
-            .filter(
-                each -> !(each instanceof DynamicPruningSubquery pruning && unwanted.test(pruning)))
-            .toList();
-    return kept.size() < all.size() && readsOnlyTikvScans(filter)
-        ? Trees.filter(kept, filter.child())
-        : filter;
+    LogicalPlan reduced =
+        Trees.withoutConjuncts(
+            filter,
+            each -> each instanceof DynamicPruningSubquery pruning && unwanted.test(pruning));
+    return reduced != filter && readsOnlyTikvScans(filter) ? reduced : filter;
   }
 
   public static boolean readsOnlyTikvScans(LogicalPlan plan) {

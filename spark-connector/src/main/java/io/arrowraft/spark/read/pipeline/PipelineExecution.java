@@ -328,24 +328,7 @@ final class PipelineExecution implements AutoCloseable {
 
   /** Returns a budget that only the host limits. */
   private MemoryBudget budget(boolean emitsPartialResults) {
-    MemoryAccount account =
-        new MemoryAccount() {
-          @Override
-          public boolean tryGrow(long bytes) {
-            grow(bytes);
-            return true;
-          }
-
-          @Override
-          public void grow(long bytes) {
-            host.reserve(bytes);
-          }
-
-          @Override
-          public void shrink(long bytes) {
-            host.release(bytes);
-          }
-        };
+    MemoryAccount account = MemoryAccount.of(host::reserve, host::release);
     long unlimited = Long.MAX_VALUE / 2;
     return new MemoryBudget(
         emitsPartialResults ? PARTIAL_BYTES_MAX : unlimited,

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.arrow.vector.FieldVector;
 
-/** Copies the Arrow batches of a scan into vectors. Threads take turns to read. */
+/** Copies the Arrow batches of a scan into vectors. Only one thread reads at a time. */
 final class ScanReader implements BatchReader, AutoCloseable {
   private final TableReader reader;
   private final PipelineHost host;

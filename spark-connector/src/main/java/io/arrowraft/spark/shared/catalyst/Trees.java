@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
@@ -92,6 +94,24 @@ public final class Trees {
         .reduce(And::new)
         .<LogicalPlan>map(all -> new Filter(all, rows))
         .orElse(rows);
+  }
+
+  /** Removes conjuncts from a filter. Returns the same object if none matches. */
+  public static LogicalPlan withoutConjuncts(Filter filter, Predicate<Expression> unwanted) {
+    List<Expression> all = conjuncts(filter.condition());
+    List<Expression> kept = all.stream().filter(unwanted.negate()).toList();
+    return kept.size() == all.size() ? filter : filter(kept, filter.child());
+  }
+
+  /** Rewrites the plans of the uncorrelated scalar subqueries in one node. */
+  public static LogicalPlan mapScalarSubqueries(
+      LogicalPlan node, UnaryOperator<LogicalPlan> rewrite) {
+    return node.transformExpressionsUp(
+        everywhere(
+            part ->
+                part instanceof ScalarSubquery subquery && !subquery.isCorrelated()
+                    ? subquery.withNewPlan(rewrite.apply(subquery.plan()))
+                    : part));
   }
 
   /** Formats an expression for display, without catalog and table qualifiers. */

@@ -63,7 +63,7 @@ public record StatisticsCollector(
   private static final int COLUMNS_PER_PLAN = 16;
 
   /**
-   * Counts the rows of a table, and analyzes those of the columns that can have statistics.
+   * Counts the rows of a table, and analyzes the requested columns that support statistics.
    *
    * @param reported the size that the table's regions report
    */

@@ -1,5 +1,7 @@
 package io.arrowraft.coprocessor.engine.memory;
 
+import java.util.function.LongConsumer;
+
 /**
  * The account from which an execution reserves memory, on or off the heap, before allocating it. On
  * a store, all executions share one pool. Each execution has a separate view of the pool, which it
@@ -7,19 +9,28 @@ package io.arrowraft.coprocessor.engine.memory;
  */
 public interface MemoryAccount {
   /** An unlimited account, for executions that do not share a memory pool. */
-  MemoryAccount UNSHARED =
-      new MemoryAccount() {
-        @Override
-        public boolean tryGrow(long bytes) {
-          return true;
-        }
+  MemoryAccount UNSHARED = of(bytes -> {}, bytes -> {});
 
-        @Override
-        public void grow(long bytes) {}
+  /** Returns an account that never refuses optional memory: {@code reserve} succeeds or throws. */
+  static MemoryAccount of(LongConsumer reserve, LongConsumer release) {
+    return new MemoryAccount() {
+      @Override
+      public boolean tryGrow(long bytes) {
+        grow(bytes);
+        return true;
+      }
 
-        @Override
-        public void shrink(long bytes) {}
-      };
+      @Override
+      public void grow(long bytes) {
+        reserve.accept(bytes);
+      }
+
+      @Override
+      public void shrink(long bytes) {
+        release.accept(bytes);
+      }
+    };
+  }
 
   /**
    * Tries to reserve optional memory. If this fails, the execution can emit a partial result

@@ -44,7 +44,8 @@ final class TransactionWrites {
       return Optional.empty();
     }
     UncommittedRows rows =
-        new UncommittedRows(writes, new StatementAccount(context), context::checkCancelled);
+        new UncommittedRows(
+            writes, MemoryAccount.of(context::reserve, context::release), context::checkCancelled);
     for (KeyRange range : rows.storedRanges(List.of(table))) {
       ranges++;
       rangeBytes += range.start().length() + range.end().length();
@@ -59,24 +60,5 @@ final class TransactionWrites {
 
   boolean fitInRequest() {
     return rangeBytes <= RANGE_BYTES_MAX;
-  }
-
-  /** Charges the vectorized engine's memory to a statement, which fails at its limit. */
-  private record StatementAccount(StatementContext context) implements MemoryAccount {
-    @Override
-    public boolean tryGrow(long bytes) {
-      grow(bytes);
-      return true;
-    }
-
-    @Override
-    public void grow(long bytes) {
-      context.reserve(bytes);
-    }
-
-    @Override
-    public void shrink(long bytes) {
-      context.release(bytes);
-    }
   }
 }

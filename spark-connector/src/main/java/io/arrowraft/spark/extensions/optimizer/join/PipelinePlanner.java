@@ -93,8 +93,7 @@ public final class PipelinePlanner {
             });
     Trees.list(node.children())
         .forEach(child -> classifyScans(child, belowJoin || node instanceof Join, seen));
-    Trees.list(node.expressions()).stream()
-        .flatMap(each -> Trees.nodes(each, ScalarSubquery.class).stream())
+    Trees.expressions(node, ScalarSubquery.class)
         .forEach(subquery -> classifyScans(subquery.plan(), false, seen));
   }
 
@@ -134,13 +133,8 @@ public final class PipelinePlanner {
               : node instanceof Offset ? Math.max(limit, limit + count) : Math.min(limit, count);
     }
     long inputLimit = needed;
-    return node.mapChildren(child -> rewrite(child, inputLimit))
-        .transformExpressionsUp(
-            Trees.everywhere(
-                part ->
-                    part instanceof ScalarSubquery subquery && !subquery.isCorrelated()
-                        ? subquery.withNewPlan(rewrite(subquery.plan(), NO_LIMIT))
-                        : part));
+    return Trees.mapScalarSubqueries(
+        node.mapChildren(child -> rewrite(child, inputLimit)), plan -> rewrite(plan, NO_LIMIT));
   }
 
   /** Returns a plan with the rows of a pipeline that was translated from {@code original}. */
@@ -271,11 +265,11 @@ public final class PipelinePlanner {
     NotPushableException.unless(
         input.types().equals(Optional.of(types)),
         "the stores return other types than the engine needs");
+    double tableRows = input.tableRows();
     Map<ExprId, PlannedRows.Domain> domains = new HashMap<>();
     for (int i = 0; i < output.size(); i++) {
       domains.put(
-          output.get(i).exprId(),
-          new PlannedRows.Domain(input.distinctValues(i), input.tableRows()));
+          output.get(i).exprId(), new PlannedRows.Domain(input.distinctValues(i), tableRows));
     }
     return new PlannedRows(
         Pipeline.of(new Pipeline.Scan(scan, types, rowsOf(scan))), output, domains, scope);

@@ -35,7 +35,7 @@ import org.apache.spark.sql.types.StringType;
 record PlannedRows(
     Pipeline pipeline, List<Attribute> output, Map<ExprId, Domain> domains, Scope scope) {
   /**
-   * What all parts of one plan share.
+   * The state that is shared by all parts of one plan.
    *
    * @param sharedScans the scan objects that occur in several places, as Spark's copies of a
    *     subquery do. The keys of one place must not filter them

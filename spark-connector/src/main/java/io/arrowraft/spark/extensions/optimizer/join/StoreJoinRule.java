@@ -1,6 +1,8 @@
 package io.arrowraft.spark.extensions.optimizer.join;
 
 import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
+import io.arrowraft.spark.extensions.optimizer.PartialAggregate;
 import io.arrowraft.spark.read.ScanRelations;
 import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.read.pipeline.Pipeline;
@@ -13,8 +15,6 @@ import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BloomFilterMightContain;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruning;
-import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
@@ -81,25 +81,26 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
     boolean isCandidate =
         node instanceof Aggregate || (!joinsLargeScan && (node instanceof Join || prunes));
     if (isCandidate && isEligible(node)) {
-      Optional<LogicalPlan> pushed = pushed(node, planner);
+      LogicalPlan plain = withoutRuntimeFilters(node);
+      Optional<LogicalPlan> pushed =
+          plain instanceof Aggregate aggregate
+              ? pushedAggregate(aggregate, planner)
+              : pushedJoin(plain, planner);
       if (pushed.isPresent()) {
         return pushed.get();
       }
     }
-    LogicalPlan result =
+    LogicalPlan withInputs =
         node.mapChildren(
-                child ->
-                    rewrite(
-                        child,
-                        planner,
-                        !(node instanceof Aggregate)
-                            && (joinsLargeScan || joinsLargeScan(node, child))))
-            .transformExpressionsUp(
-                Trees.everywhere(
-                    part ->
-                        part instanceof ScalarSubquery subquery && !subquery.isCorrelated()
-                            ? subquery.withNewPlan(rewrite(subquery.plan(), planner, false))
-                            : part));
+            child ->
+                rewrite(
+                    child,
+                    planner,
+                    !(node instanceof Aggregate)
+                        && (joinsLargeScan || joinsLargeScan(node, child))));
+    LogicalPlan result =
+        Trees.mapScalarSubqueries(
+            withInputs, plan -> rewrite(plan, planner, /* joinsLargeScan= */ false));
     if (result instanceof Join) {
       result.setTagValue(DECLINED, true);
     }
@@ -108,7 +109,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
 
   private static boolean isEligible(LogicalPlan node) {
     List<TikvScan> scans = ScanRelations.scansOf(node);
-    return scans.size() == node.collectLeaves().size()
+    return DynamicPruningFilters.readsOnlyTikvScans(node)
         && Trees.nodes(node, Join.class).stream()
             .allMatch(
                 join -> join.getTagValue(DECLINED).isEmpty() && join.hint().equals(JoinHint.NONE()))
@@ -134,37 +135,36 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
     return scan.estimateRowsRead() >= scan.pipelineInput().options().joinsRowsMin();
   }
 
-  private static Optional<LogicalPlan> pushed(LogicalPlan node, PipelinePlanner planner) {
-    LogicalPlan input =
-        withoutRuntimeFilters(node instanceof Aggregate ? node.children().head() : node);
-    PlannedRows rows = planner.vectorized(input).orElse(null);
-    if (rows == null) {
-      return Optional.empty();
-    } else if (!(node instanceof Aggregate aggregate)) {
-      // Unlike an estimate of groups, which is usually far too high, this one is worth checking.
-      return relation(rows, () -> withoutJoinPushDown(input))
-          .filter(found -> PipelineScan.of(found).orElseThrow().resultFitsDriver());
-    } else {
-      return PipelinePlanner.split(aggregate, rows)
-          .flatMap(
-              split ->
-                  relation(
-                          Aggregations.partial(split, rows),
-                          () -> split.rowByRow(withoutJoinPushDown(input)))
-                      .map(
-                          partial ->
-                              PipelineScan.of(partial).orElseThrow().estimate().runsInStores()
-                                  ? split.merge(partial)
-                                  : complete(aggregate, planner).orElse(split.merge(partial))));
-    }
+  private static Optional<LogicalPlan> pushedJoin(LogicalPlan join, PipelinePlanner planner) {
+    // Unlike an estimate of groups, which is usually far too high, this one is worth checking.
+    return whole(join, planner)
+        .filter(found -> PipelineScan.of(found).orElseThrow().resultFitsDriver());
   }
 
-  /** Returns the final groups, for a join that the driver computes. This saves Spark a shuffle. */
-  private static Optional<LogicalPlan> complete(Aggregate aggregate, PipelinePlanner planner) {
-    LogicalPlan plan = withoutRuntimeFilters(aggregate);
+  private static Optional<LogicalPlan> pushedAggregate(
+      Aggregate aggregate, PipelinePlanner planner) {
+    PlannedRows rows = planner.vectorized(aggregate.child()).orElse(null);
+    PartialAggregate split =
+        rows == null ? null : PipelinePlanner.split(aggregate, rows).orElse(null);
+    if (split == null) {
+      return Optional.empty();
+    }
+    // If the driver computes the join, it also computes the final groups, which saves a shuffle.
+    return relation(
+            Aggregations.partial(split, rows),
+            () -> split.rowByRow(withoutJoinPushDown(aggregate.child())))
+        .map(
+            partial ->
+                PipelineScan.of(partial).orElseThrow().estimate().runsInStores()
+                    ? split.merge(partial)
+                    : whole(aggregate, planner).orElseGet(() -> split.merge(partial)));
+  }
+
+  /** Returns a relation with the complete result of a node. */
+  private static Optional<LogicalPlan> whole(LogicalPlan node, PipelinePlanner planner) {
     return planner
-        .vectorized(plan)
-        .flatMap(rows -> relation(rows, () -> withoutJoinPushDown(plan)));
+        .vectorized(node)
+        .flatMap(rows -> relation(rows, () -> withoutJoinPushDown(node)));
   }
 
   private static Optional<LogicalPlan> relation(PlannedRows rows, Supplier<LogicalPlan> fallback) {
@@ -227,20 +227,14 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
   private static LogicalPlan withoutRuntimeFilters(LogicalPlan plan) {
     return plan.transformUp(
         Trees.everywhere(
-            node -> {
-              if (!(node instanceof Filter filter)) {
-                return node;
-              }
-              List<Expression> all = Trees.conjuncts(filter.condition());
-              List<Expression> kept =
-                  all.stream()
-                      .filter(
-                          each ->
-                              !(each instanceof DynamicPruning
-                                  || each instanceof BloomFilterMightContain))
-                      .toList();
-              return kept.size() == all.size() ? node : Trees.filter(kept, filter.child());
-            }));
+            node ->
+                node instanceof Filter filter
+                    ? Trees.withoutConjuncts(
+                        filter,
+                        each ->
+                            each instanceof DynamicPruning
+                                || each instanceof BloomFilterMightContain)
+                    : node));
   }
 
   private static LogicalPlan withoutJoinPushDown(LogicalPlan plan) {
