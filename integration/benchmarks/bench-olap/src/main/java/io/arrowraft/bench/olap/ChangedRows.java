@@ -12,7 +12,7 @@ import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.functions;
 
 /**
- * Raises the price of 1% of the rows of {@code lineitem} and {@code orders}, spread over the whole
+ * Raises the price of 5% of the rows of {@code lineitem} and {@code orders}, spread over the whole
  * key range. The change is applied to the cluster, and to a second Parquet copy that provides the
  * expected results.
  */
@@ -38,7 +38,7 @@ final class ChangedRows {
 
   /** Returns the SQL predicate that selects the changed rows of a table. */
   static String condition(TpchTable<?> table) {
-    return "pmod(hash(%s), 100) = 0".formatted(String.join(", ", TpchTables.primaryKey(table)));
+    return "pmod(hash(%s), 20) = 0".formatted(String.join(", ", TpchTables.primaryKey(table)));
   }
 
   void writeCopy() throws Exception {

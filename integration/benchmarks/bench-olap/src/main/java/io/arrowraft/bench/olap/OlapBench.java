@@ -72,7 +72,7 @@ public final class OlapBench implements Callable<Integer> {
       names = "--changed",
       arity = "1",
       description =
-          "Whether to repeat the measurement with 1 percent of the rows changed and concurrent"
+          "Whether to repeat the measurement with 5 percent of the rows changed and concurrent"
               + " transfers.")
   private boolean changed = true;
 
@@ -183,7 +183,7 @@ public final class OlapBench implements Callable<Integer> {
       boolean correct =
           new SystemComparison(targets, testbed.stores(), turns)
               .run(
-                  "Scale " + scale + ", 1 % of the rows changed, transfers running",
+                  "Scale " + scale + ", 5% of the rows changed, transfers running",
                   Stream.concat(chosen.stream(), Stream.of(TaxTransfers.TOTAL)).toList());
       System.out.printf(
           Locale.ROOT,

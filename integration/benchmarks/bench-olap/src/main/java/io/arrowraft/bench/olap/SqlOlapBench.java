@@ -2,6 +2,7 @@ package io.arrowraft.bench.olap;
 
 import io.arrowraft.sql.text.Dialect;
 import java.nio.file.Path;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +31,7 @@ public final class SqlOlapBench implements Callable<Integer> {
   private Path data;
 
   @Option(names = "--queries", split = ",", description = "Queries, as for the olap benchmark.")
-  private List<String> queries = List.of("Q1", "Q6");
+  private List<String> queries = List.of("tpch");
 
   @Option(names = "--dialect", description = "SQL dialect: one of ${COMPLETION-CANDIDATES}.")
   private Dialect dialect = Dialect.MYSQL;
@@ -38,13 +39,15 @@ public final class SqlOlapBench implements Callable<Integer> {
   @Option(
       names = "--rounds",
       description = "Number of runs per query and system. The first half is the warm-up.")
-  private int rounds = 100;
+  private int rounds = 10;
 
   @Option(names = "--port", description = "First of 40 consecutive ports that the servers may use.")
   private int port = 12479;
 
   @Option(names = "--help", usageHelp = true, description = "Show this help message and exit.")
   boolean help;
+
+  private final DoubleSummaryStatistics logRatios = new DoubleSummaryStatistics();
 
   private SqlOlapBench() {}
 
@@ -71,13 +74,13 @@ public final class SqlOlapBench implements Callable<Integer> {
       testbed.start(Set.of(SystemName.DUCKDB));
       try (SqlEngineTarget engine = new SqlEngineTarget(testbed.stores().pdAddress(), dialect)) {
         print("%nScale %s: median ms of %d rounds%n", scale, rounds);
-        print(
-            "| Query | SQL engine | DuckDB | Ratio (target for Q1 and Q6: 4) | From chunks | Route |");
+        print("| Query | SQL engine | DuckDB | Ratio | From chunks | Route |");
         print("|---|---|---|---|---|---|");
         boolean correct = true;
         for (OlapQuery query : chosen) {
           correct &= measure(query, engine, testbed);
         }
+        print("| Geometric mean | | | %.2f | | |", Math.exp(logRatios.getAverage()));
         print("%n%s", correct ? "All results match DuckDB." : "WRONG RESULTS");
         return correct ? 0 : 1;
       }
@@ -104,12 +107,14 @@ public final class SqlOlapBench implements Callable<Integer> {
       own.add(result.elapsed());
       reference.add(expected.elapsed());
     }
+    double ratio = own.medianMillis() / reference.medianMillis();
+    logRatios.accept(Math.log(ratio));
     print(
         "| %s | %.1f | %.1f | %.2f | %s | %s |",
         query.name(),
         own.medianMillis(),
         reference.medianMillis(),
-        own.medianMillis() / reference.medianMillis(),
+        ratio,
         testbed.stores().rowsRead().shareOfChunksSince(before),
         engine.route(query.sql()));
     return true;

@@ -28,7 +28,7 @@ final class TaxTransfers implements AutoCloseable {
       new OlapQuery("tax", "SELECT sum(l_tax) FROM lineitem", OptionalDouble.empty());
 
   /**
-   * Transfers use only rows that were already changed, so that the changed fraction stays at 1%.
+   * Transfers use only rows that were already changed, so that the changed fraction stays at 5%.
    */
   private static final String ACCOUNTS =
       "SELECT l_orderkey, l_linenumber FROM lineitem WHERE l_shipdate > DATE '1998-09-02' AND "
