@@ -144,6 +144,13 @@ public final class ColumnConversion {
     return converter == null ? ColumnValue.zero(column.declared()) : converter.implicitDefault();
   }
 
+  /**
+   * Returns the value that replaces NULL in a {@code NOT NULL} column. No member of an ENUM does.
+   */
+  public Object replacementOfNull() {
+    return converter instanceof MemberConverter ? "" : implicitDefault();
+  }
+
   @Override
   public String toString() {
     return target.declared().sql();

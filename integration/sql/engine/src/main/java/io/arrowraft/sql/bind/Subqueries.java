@@ -41,7 +41,9 @@ import org.apache.spark.sql.catalyst.expressions.OuterReference;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
+import org.apache.spark.sql.catalyst.optimizer.BooleanSimplification;
 import org.apache.spark.sql.catalyst.optimizer.CollapseProject;
+import org.apache.spark.sql.catalyst.optimizer.SimplifyBinaryComparison;
 import org.apache.spark.sql.catalyst.plans.InnerLike;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
@@ -209,9 +211,11 @@ final class Subqueries {
       throw SqlError.UNSUPPORTED.exception(
           "A subquery within a LATERAL table cannot refer to an earlier table. Select the column in the LATERAL table first.");
     }
+    // Catalyst fails if it finds a condition to be false only after moving it into the join.
+    LogicalPlan simplified = BooleanSimplification.apply(SimplifyBinaryComparison.apply(rows));
     return (LateralSubquery)
         joined(
-            rows.transformUp(Trees.everywhere(Subqueries::withCorrelationInFilter)),
+            simplified.transformUp(Trees.everywhere(Subqueries::withCorrelationInFilter)),
             (plan, outer) ->
                 new LateralSubquery(
                     plan, outer, NamedExpression.newExprId(), seq(List.of()), Option.empty()));

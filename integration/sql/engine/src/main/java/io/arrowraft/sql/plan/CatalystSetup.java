@@ -22,11 +22,14 @@ import org.apache.spark.sql.catalyst.catalog.InMemoryCatalog;
 import org.apache.spark.sql.catalyst.catalog.SessionCatalog;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.ExtractSemiStructuredFields$;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.optimizer.Optimizer;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.connector.catalog.CatalogManager;
 import org.apache.spark.sql.connector.catalog.DefaultCatalogManager;
 import org.apache.spark.sql.internal.SQLConf;
@@ -96,9 +99,26 @@ public final class CatalystSetup {
     return new Limited(
         BlockOptimizer.accepts(limited.plan())
             ? BlockOptimizer.optimize(limited.plan())
-            : optimizer.execute(limited.plan()),
+            : optimizeFully(limited.plan()),
         limited.weight(),
         limited.hasLargeValues());
+  }
+
+  private LogicalPlan optimizeFully(LogicalPlan plan) {
+    // Catalyst fails to derive the constraints of a union if a branch selects a correlated
+    // subquery.
+    if (plan.containsPattern(TreePattern.PLAN_EXPRESSION())
+        && plan.containsAnyPattern(
+            seq(List.of(TreePattern.UNION(), TreePattern.INTERSECT(), TreePattern.EXCEPT())))
+        && plan.exists(
+            node ->
+                (node instanceof Project || node instanceof Aggregate)
+                    && node.expressions().exists(SubqueryExpression::hasCorrelatedSubquery))) {
+      SQLConf settings = SQLConf.get().clone();
+      settings.setConfString(SQLConf.CONSTRAINT_PROPAGATION_ENABLED().key(), "false");
+      return SQLConf.withExistingConf(settings, () -> optimizer.execute(plan));
+    }
+    return optimizer.execute(plan);
   }
 
   /**

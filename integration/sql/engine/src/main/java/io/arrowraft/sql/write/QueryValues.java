@@ -75,7 +75,7 @@ final class QueryValues implements Adjustments {
       return value;
     } else if (value == null && replacesNull && !column.nullable() && !isGenerated(column)) {
       warn(SqlError.NULL_NOT_ALLOWED, "Column '%s' cannot be null".formatted(column.name()));
-      return input.conversion().implicitDefault();
+      return input.conversion().replacementOfNull();
     }
     return input.conversion().apply(value, this);
   }
