@@ -101,7 +101,11 @@ public final class MysqlFunctions {
   /** Calls an aggregate or window function. Its result must be passed to {@link #finish}. */
   public static Expression aggregate(
       String name, List<Expression> arguments, boolean distinct, List<SortOrder> order) {
-    Expression call = ConstantCall.unwrap(build(name, arguments));
+    List<Expression> operands =
+        distinct && name.equals("count")
+            ? arguments.stream().map(MysqlFunctions::groupingKey).toList()
+            : arguments;
+    Expression call = ConstantCall.unwrap(build(name, operands));
     if (call instanceof WindowFunction) {
       return call;
     } else if (!call.exists(AggregateFunction.class::isInstance)) {
