@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Options: {@code -Dfuzz.seed=N} selects another sample, {@code -Dfuzz.only=REGEX} restricts the
  * calls, and {@code -Dfuzz.sample} and {@code -Dfuzz.pairs} set the {@link Fuzzer.Scope}.
  */
+@Tag("nightly")
 class RequestFuzzIT {
   private static final long SEED = Long.getLong("fuzz.seed", 1);
   private static final List<Seed> SEEDS =
@@ -40,7 +41,6 @@ class RequestFuzzIT {
 
   /** All extreme mutations together take several hours, so each seed applies a sample of them. */
   @Test
-  @Tag("nightly")
   void clusterSurvivesEveryMutation() {
     run(new Fuzzer.Scope(SEED, 1, Integer.getInteger("fuzz.extreme", 20), 200));
   }

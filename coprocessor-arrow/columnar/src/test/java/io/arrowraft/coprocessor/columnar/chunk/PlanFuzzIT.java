@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * release all its memory. The system properties {@code arrowraft.fuzz.seed} and {@code
  * arrowraft.fuzz.plans} select the plans.
  */
+@Tag("nightly")
 class PlanFuzzIT {
   @TempDir private Path folder;
 
@@ -32,7 +33,6 @@ class PlanFuzzIT {
   }
 
   @Test
-  @Tag("nightly")
   @Timeout(value = 31, unit = TimeUnit.MINUTES)
   void twentyThousandRandomPlansRunWithin160MibHeap() throws Exception {
     fuzz(20_000, Duration.ofMinutes(30));

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("nightly")
 class DeterminismIT {
   private static final long SEED = 8;
   private static final Pattern TRACE = Pattern.compile("trace ([0-9a-f]{16}), (\\d+) events");
