@@ -48,6 +48,14 @@ final class GeneratedJoins {
     visible.clear();
     StringBuilder from = new StringBuilder(pick("facts", "facts", "facts", "many", "few") + " t0");
     boolean hasFacts = from.toString().startsWith("facts");
+    if (hasFacts && random.nextInt(4) == 0) {
+      from.replace(
+          0,
+          "facts".length(),
+          "(SELECT * FROM facts WHERE id % 3 > 0 UNION ALL SELECT * FROM "
+              + pick("facts WHERE id < 5000", "many")
+              + ")");
+    }
     visible.add("t0");
     List<String> where = new ArrayList<>(List.of(filter("t0")));
     for (int i = 1, joins = 1 + random.nextInt(3); i <= joins; i++) {

@@ -44,6 +44,12 @@ class JoinDifferentialIT {
           "SELECT count(*), count(b.d) FROM facts f JOIN many a ON f.k = a.id LEFT JOIN many b ON a.id = b.id AND b.k = 3 WHERE a.id IN (SELECT id FROM facts WHERE d > 1)",
           "SELECT sum(r) FROM (SELECT k, 1 / d AS r FROM facts) f JOIN many m ON f.k = m.id + 8");
 
+  /** A join above a union whose first branch has no NULL, and a union of joins. */
+  private static final List<String> UNIONS =
+      List.of(
+          "SELECT few.s, count(v), count(*), sum(u.d) FROM (SELECT id % 9 AS k, id AS v, d FROM facts UNION ALL SELECT k, k, -d FROM facts WHERE id > 50) u JOIN few ON u.k = few.k GROUP BY 1",
+          "SELECT tag, count(v), max(v) FROM (SELECT 'a' AS tag, f.id AS v FROM facts f JOIN few ON f.k = few.k UNION ALL SELECT NULL, few.k FROM facts f LEFT JOIN few ON f.k = few.id) GROUP BY 1");
+
   private static String namespace;
 
   private final TestSession session =
@@ -130,6 +136,11 @@ class JoinDifferentialIT {
     assertThat(rows(pushing.sql(STAR))).isEqualTo(rows(files.sql(STAR)));
     assertThat(replacement(pushing.sql(STAR))).isEmpty();
 
+    for (String sql : UNIONS) {
+      assertThat(pushing.sql(sql).queryExecution().executedPlan().toString())
+          .containsSubsequence("Union", "PushedJoin", "PushedJoin");
+      assertThat(rows(pushing.sql(sql))).as(sql).isEqualTo(rows(files.sql(sql)));
+    }
     for (String sql : REDUCED) {
       assertThat(rows(pushing.sql(sql))).as(sql).isEqualTo(rows(files.sql(sql)));
     }

@@ -9,6 +9,7 @@ import io.arrowraft.spark.read.pipeline.Pipeline;
 import io.arrowraft.spark.read.pipeline.PipelineScan;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ import org.apache.spark.sql.catalyst.plans.logical.JoinHint;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
@@ -143,21 +145,33 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
 
   private static Optional<LogicalPlan> pushedAggregate(
       Aggregate aggregate, PipelinePlanner planner) {
-    PlannedRows rows = planner.vectorized(aggregate.child()).orElse(null);
-    PartialAggregate split =
-        rows == null ? null : PipelinePlanner.split(aggregate, rows).orElse(null);
-    if (split == null) {
-      return Optional.empty();
+    List<PartialAggregate> splits = new ArrayList<>();
+    List<LogicalPlan> partials = new ArrayList<>();
+    for (LogicalPlan branch : UnionBranches.of(aggregate.child())) {
+      Optional<PlannedRows> rows =
+          planner.vectorized(branch).filter(any -> branch.containsPattern(TreePattern.JOIN()));
+      PartialAggregate split =
+          rows.flatMap(found -> PipelinePlanner.split(aggregate, found)).orElse(null);
+      Optional<LogicalPlan> partial =
+          split == null
+              ? Optional.empty()
+              : relation(
+                  Aggregations.partial(split, rows.get()),
+                  () -> split.rowByRow(withoutJoinPushDown(branch)));
+      if (partial.isEmpty() || (!splits.isEmpty() && !split.step().equals(splits.get(0).step()))) {
+        return Optional.empty();
+      }
+      splits.add(split);
+      partials.add(partial.get());
     }
+    if (partials.size() > 1) {
+      return Optional.of(splits.get(0).merge(new Union(Trees.seq(partials), false, false)));
+    }
+    LogicalPlan merged = splits.get(0).merge(partials.get(0));
     // If the driver computes the join, it also computes the final groups, which saves a shuffle.
-    return relation(
-            Aggregations.partial(split, rows),
-            () -> split.rowByRow(withoutJoinPushDown(aggregate.child())))
-        .map(
-            partial ->
-                PipelineScan.of(partial).orElseThrow().estimate().runsInStores()
-                    ? split.merge(partial)
-                    : whole(aggregate, planner).orElseGet(() -> split.merge(partial)));
+    return PipelineScan.of(partials.get(0)).orElseThrow().estimate().runsInStores()
+        ? Optional.of(merged)
+        : whole(aggregate, planner).or(() -> Optional.of(merged));
   }
 
   /** Returns a relation with the complete result of a node. */
