@@ -135,7 +135,7 @@ public final class ImportServices {
     this.copies =
         new ReplicaCopies(
             regions, staged, engine.sortedFiles(), replicas, workers, config.streamsMax());
-    this.times = new StreamTtlStartTimes(regions, replicas, environment.time());
+    this.times = new StreamTtlStartTimes(regions, replicas, environment.time(), timers);
     this.meters = new ImportMeters(environment.meters(), environment.time(), config);
     this.mode = new ImportMode(environment.time(), config.importModeMax(), this::switched);
   }

@@ -525,6 +525,24 @@ class IngestClusterTest {
     cluster.awaitReplicasEqual(1);
   }
 
+  /** client-java uploads as soon as the leader has applied the split that it requested. */
+  @Test
+  void uploadWithoutTimestampWaitsUntilStoreKnowsRegion() {
+    RegionTestCluster.Node lagging = cluster.followersOf(1).get(0);
+    cluster.isolate(lagging);
+    Region added =
+        cluster.split(1, "m").stream().filter(each -> each.getId() != 1).findFirst().orElseThrow();
+
+    RecordingStream<RawWriteResponse> responses =
+        imports.get(lagging.id).rawWrite(meta("t", added), raw(60, 0, "k", "v"));
+    cluster.world.run(Duration.ofSeconds(1));
+    assertThat(responses.isCompleted()).isFalse();
+    cluster.heal();
+
+    cluster.world.until("staged", Duration.ofSeconds(15), responses::isCompleted);
+    assertThat(responses.sent().get(0).getMetasList()).hasSize(1);
+  }
+
   private Region region() {
     return view().region();
   }
