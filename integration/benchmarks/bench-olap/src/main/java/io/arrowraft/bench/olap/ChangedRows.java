@@ -17,7 +17,7 @@ import org.apache.spark.sql.functions;
  * expected results.
  */
 final class ChangedRows {
-  private static final String COPY = "parquet-changed";
+  private static final String COPY = "parquet-updated";
 
   private record Change(TpchTable<?> table, String price) {}
 

@@ -144,11 +144,9 @@ public final class ColumnConversion {
     return converter == null ? ColumnValue.zero(column.declared()) : converter.implicitDefault();
   }
 
-  /**
-   * Returns the value that replaces NULL in a {@code NOT NULL} column. No member of an ENUM does.
-   */
+  /** Returns the value that replaces NULL in a {@code NOT NULL} column. */
   public Object replacementOfNull() {
-    return converter instanceof MemberConverter ? "" : implicitDefault();
+    return converter == null ? implicitDefault() : converter.replacementOfNull();
   }
 
   @Override

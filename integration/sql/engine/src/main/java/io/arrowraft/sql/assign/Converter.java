@@ -7,4 +7,9 @@ interface Converter {
 
   /** Returns the value that replaces a missing one in a {@code NOT NULL} column. */
   Object implicitDefault();
+
+  /** Returns the value that replaces NULL in a {@code NOT NULL} column. */
+  default Object replacementOfNull() {
+    return implicitDefault();
+  }
 }

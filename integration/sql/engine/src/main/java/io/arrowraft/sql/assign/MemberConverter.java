@@ -42,6 +42,11 @@ final class MemberConverter implements Converter {
   }
 
   @Override
+  public Object replacementOfNull() {
+    return "";
+  }
+
+  @Override
   public Object convert(Object value, Adjustments adjustments) {
     if (value instanceof Number || value instanceof Boolean) {
       return numbered(NumberConverter.decimalOf(value).toBigInteger(), adjustments);

@@ -143,35 +143,49 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
         .filter(found -> PipelineScan.of(found).orElseThrow().resultFitsDriver());
   }
 
+  /** The partial groups of one branch, and the split of the aggregate that produces them. */
+  private record PushedBranch(PartialAggregate split, LogicalPlan groups) {}
+
   private static Optional<LogicalPlan> pushedAggregate(
       Aggregate aggregate, PipelinePlanner planner) {
-    List<PartialAggregate> splits = new ArrayList<>();
-    List<LogicalPlan> partials = new ArrayList<>();
+    List<PushedBranch> branches = new ArrayList<>();
     for (LogicalPlan branch : UnionBranches.of(aggregate.child())) {
-      Optional<PlannedRows> rows =
-          planner.vectorized(branch).filter(any -> branch.containsPattern(TreePattern.JOIN()));
-      PartialAggregate split =
-          rows.flatMap(found -> PipelinePlanner.split(aggregate, found)).orElse(null);
-      Optional<LogicalPlan> partial =
-          split == null
-              ? Optional.empty()
-              : relation(
-                  Aggregations.partial(split, rows.get()),
-                  () -> split.rowByRow(withoutJoinPushDown(branch)));
-      if (partial.isEmpty() || (!splits.isEmpty() && !split.step().equals(splits.get(0).step()))) {
+      Optional<PushedBranch> pushed =
+          pushedBranch(aggregate, branch, planner)
+              .filter(
+                  next ->
+                      branches.isEmpty()
+                          || next.split().step().equals(branches.get(0).split().step()));
+      if (pushed.isEmpty()) {
         return Optional.empty();
       }
-      splits.add(split);
-      partials.add(partial.get());
+      branches.add(pushed.get());
     }
-    if (partials.size() > 1) {
-      return Optional.of(splits.get(0).merge(new Union(Trees.seq(partials), false, false)));
+    PushedBranch first = branches.get(0);
+    if (branches.size() > 1) {
+      List<LogicalPlan> groups = branches.stream().map(PushedBranch::groups).toList();
+      return Optional.of(first.split().merge(new Union(Trees.seq(groups), false, false)));
     }
-    LogicalPlan merged = splits.get(0).merge(partials.get(0));
+    LogicalPlan merged = first.split().merge(first.groups());
     // If the driver computes the join, it also computes the final groups, which saves a shuffle.
-    return PipelineScan.of(partials.get(0)).orElseThrow().estimate().runsInStores()
+    return PipelineScan.of(first.groups()).orElseThrow().estimate().runsInStores()
         ? Optional.of(merged)
         : whole(aggregate, planner).or(() -> Optional.of(merged));
+  }
+
+  private static Optional<PushedBranch> pushedBranch(
+      Aggregate aggregate, LogicalPlan branch, PipelinePlanner planner) {
+    if (!branch.containsPattern(TreePattern.JOIN())) {
+      return Optional.empty();
+    }
+    Optional<PlannedRows> rows = planner.vectorized(branch);
+    return rows.flatMap(found -> PipelinePlanner.split(aggregate, found))
+        .flatMap(
+            split ->
+                relation(
+                        Aggregations.partial(split, rows.orElseThrow()),
+                        () -> split.rowByRow(withoutJoinPushDown(branch)))
+                    .map(groups -> new PushedBranch(split, groups)));
   }
 
   /** Returns a relation with the complete result of a node. */

@@ -15,6 +15,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Union;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
 
 /**
  * Distributes joins over a {@code UNION ALL} of large tables, because a pipeline has one source.
@@ -30,9 +31,10 @@ final class UnionBranches {
     List<LogicalPlan> inputs = Trees.list(plan.children());
     if (plan instanceof Union) {
       return inputs.stream().flatMap(input -> of(renamed(input, plan)).stream()).toList();
-    } else if (!(plan instanceof Project
-        || plan instanceof Filter
-        || (plan instanceof Join join && join.joinType() instanceof InnerLike))) {
+    } else if (!plan.containsPattern(TreePattern.UNION())
+        || !(plan instanceof Project
+            || plan instanceof Filter
+            || (plan instanceof Join join && join.joinType() instanceof InnerLike))) {
       return List.of(plan);
     }
     LogicalPlan largest = Collections.max(inputs, Comparator.comparingLong(UnionBranches::rows));
