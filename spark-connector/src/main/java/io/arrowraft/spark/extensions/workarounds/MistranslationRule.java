@@ -6,6 +6,7 @@ import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -25,10 +26,12 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Count;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.UnaryNode;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.BooleanType;
 import org.apache.spark.sql.types.DecimalType;
 
 /**
@@ -75,6 +78,9 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
 
   private static LogicalPlan tagged(LogicalPlan node) {
     LogicalPlan tagged = node.transformExpressionsUp(Trees.everywhere(MistranslationRule::guarded));
+    if (node.expressions().exists(each -> each.exists(MistranslationRule::isConnective))) {
+      tagged = tagged.mapChildren(MistranslationRule::withTaggedOperands);
+    }
     return tagged instanceof Filter filter && SubqueryExpression.hasSubquery(filter.condition())
         ? withoutEarlyFolding(filter)
         : tagged;
@@ -105,8 +111,26 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
         || part instanceof In;
   }
 
+  private static boolean isConnective(Expression part) {
+    return part instanceof And || part instanceof Or || part instanceof Not;
+  }
+
+  /** Spark inlines a projection first, after which {@code n = 1} can be the constant NULL. */
+  private static LogicalPlan withTaggedOperands(LogicalPlan input) {
+    return input instanceof Project
+        ? input.mapExpressions(
+            column ->
+                column instanceof Alias alias
+                        && isNotPredicate(alias.child())
+                        && (alias.child() instanceof Literal
+                            || alias.dataType() instanceof BooleanType)
+                    ? alias.mapChildren(MistranslationRule::tag)
+                    : column)
+        : input;
+  }
+
   private static Expression guarded(Expression part) {
-    if (part instanceof And || part instanceof Or || part instanceof Not) {
+    if (isConnective(part)) {
       return part.mapChildren(operand -> isNotPredicate(operand) ? tag(operand) : operand);
     }
     if (part instanceof AggregateExpression call && call.isDistinct()) {

@@ -215,7 +215,8 @@ final class Subqueries {
     LogicalPlan simplified = BooleanSimplification.apply(SimplifyBinaryComparison.apply(rows));
     return (LateralSubquery)
         joined(
-            simplified.transformUp(Trees.everywhere(Subqueries::withCorrelationInFilter)),
+            simplified.transformUp(
+                Trees.everywhere(node -> withSubqueriesBelow(withCorrelationInFilter(node)))),
             (plan, outer) ->
                 new LateralSubquery(
                     plan, outer, NamedExpression.newExprId(), seq(List.of()), Option.empty()));
@@ -231,6 +232,33 @@ final class Subqueries {
           new Join(join.left(), join.right(), join.joinType(), Option.empty(), join.hint()));
     }
     return node;
+  }
+
+  /** Catalyst does not decorrelate a subquery in a condition that it has moved into the join. */
+  private LogicalPlan withSubqueriesBelow(LogicalPlan node) {
+    if (!(node instanceof Filter filter)
+        || !filter.condition().exists(this::isOwn)
+        || !SubqueryExpression.hasCorrelatedSubquery(filter.condition())) {
+      return node;
+    }
+    List<NamedExpression> columns = new ArrayList<>(list(filter.output()));
+    List<NamedExpression> inputs = new ArrayList<>(columns);
+    Expression condition =
+        filter
+            .condition()
+            .transformUp(
+                everywhere(
+                    part -> {
+                      if (!(part instanceof SubqueryExpression subquery)
+                          || !subquery.isCorrelated()) {
+                        return part;
+                      }
+                      Alias value = PlanTrees.alias(part, "value");
+                      inputs.add(value);
+                      return value.toAttribute();
+                    }));
+    return new Project(
+        seq(columns), new Filter(condition, new Project(seq(inputs), filter.child())));
   }
 
   private boolean isOwn(Expression node) {
