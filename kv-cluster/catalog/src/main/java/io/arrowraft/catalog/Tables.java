@@ -26,12 +26,10 @@ import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.Transactions;
 import io.arrowraft.runtime.Async;
-import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -269,12 +267,8 @@ public final class Tables {
                     .thenCompose(found -> CatalogNames.tables(snapshot, checked)));
   }
 
-  /** Reads the schemas of the tables that have one of the ids or set {@code columnar}. */
-  public CompletableFuture<List<TableSchema>> withColumnarPolicyOrId(Set<Long> ids) {
-    Predicate<TableSchema> wanted =
-        table ->
-            ids.contains(table.tableId())
-                || table.properties().containsKey(ColumnarPolicy.PROPERTY);
+  /** Reads the current schemas of the tables that satisfy a condition. */
+  public CompletableFuture<List<TableSchema>> matching(Predicate<TableSchema> wanted) {
     return now().thenCompose(snapshot -> CatalogNames.schemas(snapshot, wanted));
   }
 

@@ -12,6 +12,7 @@ public final class PropertyNames {
   public static final List<String> INTERPRETED =
       List.of(
           ColumnarPolicy.PROPERTY,
+          ChangeRetention.PROPERTY,
           TableSchema.COMMENT,
           Partitioning.Kind.PARTITIONED.property(),
           Partitioning.Kind.CLUSTERED.property(),

@@ -16,12 +16,14 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The durable record of the key ranges in which other clients have imported versions or deleted all
  * versions. Change queries do not report these writes, so backups copy such ranges again. Each
- * entry is a setting. It is kept until GC passes it, because no backup can build on an older state.
+ * entry is a setting. The entries that GC has passed are joined into one, which only the tables
+ * that retain their changes need.
  */
 final class RewriteHistory {
   private static final String PREFIX = StateCopies.REWRITES;
@@ -37,6 +39,10 @@ final class RewriteHistory {
     static Entry parse(String name, String value) {
       String[] range = value.split("-", -1);
       return new Entry(range[0], range[1], Long.parseLong(name.substring(PREFIX.length())));
+    }
+
+    String value() {
+      return start + "-" + end;
     }
 
     String name() {
@@ -112,10 +118,13 @@ final class RewriteHistory {
 
   private PdCommand adding(Entry added) {
     List<Entry> kept = new ArrayList<>();
+    List<Entry> passed = new ArrayList<>();
     List<String> removed = new ArrayList<>();
     for (Entry entry : entries()) {
-      if (entry.timestamp() < leader.state().safePoint() || added.covering(entry).equals(added)) {
+      if (added.covering(entry).equals(added)) {
         removed.add(entry.name());
+      } else if (entry.timestamp() < leader.state().safePoint()) {
+        passed.add(entry);
       } else {
         kept.add(entry);
       }
@@ -126,8 +135,11 @@ final class RewriteHistory {
       removed.add(closest.name());
       stored = added.covering(closest);
     }
-    return new PdCommand.ChangeSettings(
-        Map.of(stored.name(), stored.start() + "-" + stored.end()), removed);
+    Map<String, String> changed = new TreeMap<>(Map.of(stored.name(), stored.value()));
+    passed.sort(Comparator.comparingLong(Entry::timestamp).reversed());
+    passed.stream().skip(1).forEach(entry -> removed.add(entry.name()));
+    passed.stream().reduce(Entry::covering).ifPresent(all -> changed.put(all.name(), all.value()));
+    return new PdCommand.ChangeSettings(changed, removed);
   }
 
   private List<Entry> entries() {

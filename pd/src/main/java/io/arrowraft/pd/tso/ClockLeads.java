@@ -1,6 +1,5 @@
 package io.arrowraft.pd.tso;
 
-import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.WallClock;
 import io.arrowraft.keys.WallClock.Lead;
 import io.arrowraft.pd.state.PdCommand;
@@ -45,10 +44,7 @@ final class ClockLeads {
     long end = nowMillis + catchUpMillis;
     if (catchUpMillis > 0
         && known.leadAt(nowMillis).filter(lead -> lead.toMillis() >= end).isEmpty()) {
-      known =
-          known
-              .since(new Timestamp(state.safePoint()))
-              .with(List.of(new Lead(nowMillis, end + marginMillis)));
+      known = known.with(List.of(new Lead(nowMillis, end + marginMillis)));
     }
   }
 

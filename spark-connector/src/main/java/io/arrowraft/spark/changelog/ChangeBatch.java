@@ -44,21 +44,27 @@ record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read r
 
   @Override
   public InputPartition[] planInputPartitions() {
-    try {
-      read.protect();
-    } catch (RuntimeException rejected) {
-      if (rejected instanceof TikvException known
-          && known.code() == TikvException.Code.INVALID_TIMESTAMP) {
-        throw plan.garbageCollectedError(after, "Use a later starting version.", rejected);
-      }
-      throw rejected;
-    }
-
+    boolean isProtected = protect();
     TableHistory history = plan.history();
     long origin = history.origin(plan.tableAt(history, upTo).tableId(), after, upTo);
     TableHistory.Route route = history.follow(origin, after, upTo);
     plan.awaitImports(route.tableId(), upTo);
-    return plan.tasks(route, read);
+    return plan.tasks(route, isProtected ? read : null);
+  }
+
+  /** Returns false if the start precedes the GC safe point, but the table may have retained it. */
+  private boolean protect() {
+    try {
+      read.protect();
+      return true;
+    } catch (RuntimeException rejected) {
+      if (!ChangePlan.isCollected(rejected)) {
+        throw rejected;
+      } else if (!plan.isRetained()) {
+        throw plan.garbageCollectedError(after, "Use a later starting version.", rejected);
+      }
+      return false;
+    }
   }
 
   @Override

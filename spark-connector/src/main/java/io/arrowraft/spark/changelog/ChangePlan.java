@@ -14,6 +14,7 @@ import io.arrowraft.spark.cluster.TaskLocality;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
+import io.arrowraft.table.ChangeRetention;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.NestedTypes;
 import io.arrowraft.table.TableSchema;
@@ -32,7 +33,7 @@ import org.apache.spark.sql.types.StructType;
 
 /**
  * Plans and validates the tasks that read a table's changes. There is one task per region, except
- * that adjacent small regions share a task.
+ * that adjacent small regions share a task, and that one task reads a small number of changes.
  *
  * @param schema the schema with which Spark resolved the table
  * @param columns the requested subset of {@link ChangeRows#schema}
@@ -47,6 +48,20 @@ record ChangePlan(
 
   String description() {
     return (insertsOnly ? "rows of " : "changes of ") + schema.tableName();
+  }
+
+  /** Returns whether the stores may have the changes that precede the GC safe point. */
+  boolean isRetained() {
+    return cluster
+        .table(schema.tableName())
+        .or(() -> Optional.of(schema))
+        .flatMap(ChangeRetention::of)
+        .isPresent();
+  }
+
+  static boolean isCollected(RuntimeException rejected) {
+    return rejected instanceof TikvException known
+        && known.code() == TikvException.Code.INVALID_TIMESTAMP;
   }
 
   TableHistory history() {
@@ -128,15 +143,25 @@ record ChangePlan(
   }
 
   private Stream<Part> parts(TableHistory.Span span, KeyRange keys, RunningQueries.Read read) {
-    return RegionPlan.of(cluster.regions(List.of(keys)), options.read().partitionBytes())
-        .parts()
-        .stream()
+    List<RegionPlan.Part> parts =
+        RegionPlan.of(cluster.regions(List.of(keys)), options.read().partitionBytes()).parts();
+    if (parts.size() > 1
+        && span.kind() == ChangeTask.Kind.CHANGES
+        && cluster.history().hasFewChanges(keys, span.after(), span.upTo())) {
+      return Stream.of(new Part(taskOf(span, keys), List.of(), read));
+    }
+    return parts.stream()
         .map(
-            part ->
-                new Part(
-                    ChangeTask.of(part.ranges(), span.after(), span.upTo(), span.kind()),
-                    part.preferredHosts(),
-                    read));
+            part -> {
+              List<KeyRange> ranges = part.ranges();
+              KeyRange all =
+                  new KeyRange(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
+              return new Part(taskOf(span, all), part.preferredHosts(), read);
+            });
+  }
+
+  private static ChangeTask taskOf(TableHistory.Span span, KeyRange keys) {
+    return ChangeTask.of(List.of(keys), span.after(), span.upTo(), span.kind());
   }
 
   PartitionReaderFactory readers() {
@@ -211,7 +236,7 @@ record ChangePlan(
             + Timestamps.describe(cluster.history().safePoint())
             + " have been garbage collected. "
             + remedy
-            + " The setting gc-life-time controls how long changes are retained.",
+            + " The setting gc-life-time and the table property 'changes.retention' control how long changes are kept.",
         cause);
   }
 }

@@ -144,9 +144,13 @@ final class ChangelogMicroBatchStream
         : opened.tableId();
   }
 
-  /** Moves the service safe point to a timestamp; fails if garbage collection has passed it. */
+  /**
+   * Moves the service safe point to a timestamp; fails if garbage collection has passed it, unless
+   * the table retains its changes. The stores then reject a read that is too old.
+   */
   private void advanceServiceSafePoint(long timestamp) {
-    if (!plan.cluster().registerSafePoint(service, timestamp, plan.options().retention())) {
+    if (!plan.cluster().registerSafePoint(service, timestamp, plan.options().retention())
+        && !plan.isRetained()) {
       throw plan.garbageCollectedError(
           timestamp,
           "A stopped stream retains its changes for "

@@ -60,7 +60,19 @@ final class TableHistory {
   }
 
   private Optional<TableSchema> tableAt(TableName wanted, long timestamp) {
-    return timestamp > 0 ? cluster.tableAt(wanted, timestamp) : Optional.empty();
+    return timestamp > 0 ? tableAt(cluster, wanted, timestamp) : Optional.empty();
+  }
+
+  /** Finds a table by name. Below the GC safe point, only a change query can read its schema. */
+  static Optional<TableSchema> tableAt(TikvCluster cluster, TableName wanted, long timestamp) {
+    try {
+      return cluster.tableAt(wanted, timestamp);
+    } catch (RuntimeException rejected) {
+      if (ChangePlan.isCollected(rejected)) {
+        return cluster.history().tableAt(wanted, timestamp);
+      }
+      throw rejected;
+    }
   }
 
   /**

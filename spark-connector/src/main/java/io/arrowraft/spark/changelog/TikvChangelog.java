@@ -69,8 +69,7 @@ public record TikvChangelog(
    * later renamed to it.
    */
   private static Optional<TableSchema> tableAt(TikvCluster cluster, TableName name, long upTo) {
-    return cluster
-        .tableAt(name, upTo)
+    return TableHistory.tableAt(cluster, name, upTo)
         .or(
             () ->
                 cluster

@@ -32,6 +32,10 @@ public enum TableProperty {
       false,
       "When stores build column chunks: `auto` (after an import or a large scan; the default), `eager` (on every"
           + " replica, without a query), `eager(a, b)` (only these columns) or `off`."),
+  CHANGES_RETENTION(
+      "changes.retention",
+      false,
+      "How much longer than the cluster's GC lifetime the table keeps its changes, such as `36h` or `7 days`."),
   PRIMARY_KEY_NAME(
       "primary-key.name",
       false,

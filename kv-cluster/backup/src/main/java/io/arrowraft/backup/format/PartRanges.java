@@ -65,4 +65,17 @@ public final class PartRanges {
     }
     return new ArrayList<>(hulls.values());
   }
+
+  /** Joins the ranges of {@link #byRegion} unless a region without parts is between them. */
+  public List<KeyRange> byConsecutiveRegions(NavigableSet<Bytes> regionStarts) {
+    List<KeyRange> joined = new ArrayList<>();
+    Bytes nextRegion = null;
+    for (KeyRange hull : byRegion(regionStarts)) {
+      boolean follows = nextRegion != null && nextRegion.equals(regionStarts.floor(hull.start()));
+      joined.add(
+          follows ? new KeyRange(joined.remove(joined.size() - 1).start(), hull.end()) : hull);
+      nextRegion = regionStarts.higher(hull.start());
+    }
+    return joined;
+  }
 }

@@ -259,7 +259,8 @@ public final class LogRound {
     List<String> files = new ArrayList<>();
     List<ChangeRange> states = copied.byRegion(regions).stream().map(this::state).toList();
     write("data", files, new LogScan(client, states, change -> count(copied, change)));
-    List<ChangeRange> changes = ranges.byRegion(regions).stream().map(this::changes).toList();
+    List<ChangeRange> changes =
+        ranges.byConsecutiveRegions(regions).stream().map(this::changes).toList();
     write("data", files, new LogScan(client, changes, change -> count(ranges, change)));
     return files;
   }

@@ -3,6 +3,7 @@ package io.arrowraft.client.data;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.table.AutoId;
+import io.arrowraft.table.ChangeRetention;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnarPolicy;
@@ -359,11 +360,12 @@ public record TableDefinition(
     }
 
     /**
-     * Returns the definition. Except for the property {@code columnar}, it is validated when the
-     * table is created.
+     * Returns the definition. Except for the properties {@code columnar} and {@code
+     * changes.retention}, it is validated when the table is created.
      */
     public TableDefinition build() {
       Map<String, String> all = new TreeMap<>(properties);
+      ChangeRetention.check(all);
       ColumnarPolicy.check(
           all.getOrDefault(ColumnarPolicy.PROPERTY, "auto"),
           columns.stream().map(ColumnDefinition::name).toList());

@@ -8,6 +8,7 @@ import io.arrowraft.proto.store.DataCommand;
 import io.arrowraft.proto.store.MergeState;
 import io.arrowraft.proto.store.RegionCommand;
 import io.arrowraft.proto.store.RegionState;
+import io.arrowraft.proto.store.Retention;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.EntryType;
@@ -27,6 +28,7 @@ import io.arrowraft.server.split.SplitApply;
 import io.arrowraft.server.state.LocalSafePoint;
 import io.arrowraft.server.state.Mutations;
 import io.arrowraft.server.state.RegionSizeStats;
+import io.arrowraft.server.state.Retentions;
 import io.arrowraft.server.state.Tombstones;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -123,7 +125,9 @@ public final class RegionApplier {
 
   /** Returns this replica's state as a merge source. No entries may be applied afterwards. */
   public MergeSource asMergeSource() {
-    return new MergeSource(context.state(), context.appliedIndex(), context.counts());
+    context.completeRecords(safePoint.timestamp());
+    return new MergeSource(
+        context.state(), context.appliedIndex(), context.counts(), context.commits());
   }
 
   /** Satisfies the {@link ApplyDependency.Source} dependency of the waiting entry. */
@@ -151,6 +155,7 @@ public final class RegionApplier {
    */
   public ApplyResult apply(List<Entry> entries) {
     run = new Run();
+    context.completeRecords(safePoint.timestamp());
     for (Entry entry : entries) {
       if (removed) {
         break;
@@ -285,6 +290,11 @@ public final class RegionApplier {
     }
     CollectCommand collect = command.getCollect();
     safePoint.raise(collect.getSafePoint(), context.batch());
+    Retention retention = Retentions.after(context.retention(), collect, context.region());
+    if (!retention.equals(context.retention())) {
+      context.setRetention(retention);
+      context.putRegionState();
+    }
     applyOperations(
         entry,
         Mutations.decode(
@@ -303,6 +313,9 @@ public final class RegionApplier {
     }
     run.bytes += context.batch().byteSize() - before;
     run.keys += operations.size();
+    for (WriteBatch.Operation operation : operations) {
+      context.setCommits(context.commits().add(operation, context.batch()));
+    }
     context.finish(entry, operations);
   }
 
@@ -332,6 +345,7 @@ public final class RegionApplier {
     emptied.clear();
     for (StagedFile file : command.getIngest().getFilesList()) {
       context.setCounts(context.counts().after(file));
+      context.setCommits(context.commits().plus(file));
       run.bytes += file.getBytes();
       run.keys += file.getPairs();
     }

@@ -3,84 +3,139 @@ package io.arrowraft.server.changes;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
-import io.arrowraft.storage.mvcc.MvccKeys;
-import io.arrowraft.storage.mvcc.WriteType;
-import java.util.Arrays;
-import java.util.NavigableSet;
+import io.arrowraft.proto.store.ApplyState;
+import io.arrowraft.proto.store.RetainedRange;
+import io.arrowraft.server.region.RegionSnapshot;
+import io.arrowraft.server.state.RegionRecords;
+import io.arrowraft.storage.engine.ColumnFamily;
+import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.storage.engine.Engine;
+import io.arrowraft.storage.engine.EngineIterator;
+import io.arrowraft.storage.engine.EngineReader;
+import io.arrowraft.storage.engine.IterateOptions;
+import io.arrowraft.storage.engine.WriteBatch;
+import io.arrowraft.storage.mvcc.ChangeScan;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * The keys of all commit records above a floor timestamp, ordered by commit timestamp. For example,
- * given {@code b@20, a@30, b@40}, the keys that changed in (20, 40] are {@code a, b}. Not
- * thread-safe.
- */
-final class CommitIndex {
-  /** Heap overhead per entry: a tree node, a record and an array header. */
-  private static final int ENTRY_OVERHEAD_BYTES = 88;
+/** Reads a store's commit index, and deletes its old entries. Thread-safe. */
+public final class CommitIndex {
+  private static final Logger LOG = LoggerFactory.getLogger(CommitIndex.class);
 
-  private static final byte[] FIRST = {};
+  private final Counter indexed;
+  private final Counter scanned;
 
-  private record Version(long commitTs, byte[] storedKey) {}
+  public CommitIndex(MeterRegistry meters) {
+    this.indexed = pages("index", meters);
+    this.scanned = pages("scan", meters);
+  }
 
-  private final NavigableSet<Version> versions =
-      new TreeSet<>(
-          (left, right) ->
-              left.commitTs() != right.commitTs()
-                  ? Long.compareUnsigned(left.commitTs(), right.commitTs())
-                  : Arrays.compareUnsigned(left.storedKey(), right.storedKey()));
-  private final LongSupplier bytesMax;
-  private long floor;
-  private long bytes;
-
-  CommitIndex(long floor, LongSupplier bytesMax) {
-    this.floor = floor;
-    this.bytesMax = bytesMax;
+  private static Counter pages(String source, MeterRegistry meters) {
+    return Counter.builder("arrowraft_store_change_pages_total")
+        .description(
+            "Reads of a region by change queries, by whether the keys came from the commit index"
+                + " or need a scan")
+        .tag("source", source)
+        .register(meters);
   }
 
   /**
-   * Indexes a record of the write column family. The record's value is read only if its commit
-   * timestamp is above the index's floor timestamp.
+   * Returns a superset of the encoded keys that have a requested change in a snapshot. May read
+   * from disk.
+   *
+   * @param range an encoded key range within the snapshot's region
+   * @return the keys, or empty if the range must be scanned
    */
-  void add(byte[] storedKey, Supplier<byte[]> record) {
-    long commitTs = MvccKeys.timestamp(storedKey);
-    if (Timestamps.isAfter(commitTs, floor)
-        && WriteType.ofRecord(record.get()).changesData()
-        && versions.add(new Version(commitTs, storedKey))) {
-      bytes += ENTRY_OVERHEAD_BYTES + storedKey.length;
-      trim();
-    }
+  public Optional<SortedSet<Bytes>> changedKeys(
+      RegionSnapshot view, KeyRange range, ChangeScan.ChangeFilter wanted) {
+    Optional<SortedSet<Bytes>> keys =
+        RegionRecords.applyState(view.data(), view.region().getId())
+            .filter(ApplyState::hasCommits)
+            .flatMap(applied -> find(view, IndexedCommits.of(applied.getCommits()), range, wanted));
+    (keys.isPresent() ? indexed : scanned).increment();
+    return keys;
   }
 
-  /** Evicts the oldest commits until the index is within its memory limit. */
-  void trim() {
-    while (bytes > bytesMax.getAsLong()) {
-      Version oldest = versions.pollFirst();
-      bytes -= ENTRY_OVERHEAD_BYTES + oldest.storedKey().length;
-      floor = oldest.commitTs();
-    }
-  }
-
-  /**
-   * Returns the encoded keys in a range that have a commit in {@code (after, upTo]}, or empty if
-   * {@code after} is below the floor.
-   */
-  Optional<SortedSet<Bytes>> changed(KeyRange range, long after, long upTo) {
-    if (Timestamps.isAfter(floor, after)) {
+  private static Optional<SortedSet<Bytes>> find(
+      RegionSnapshot view, IndexedCommits commits, KeyRange range, ChangeScan.ChangeFilter wanted) {
+    long after = wanted.after();
+    if (!Timestamps.isAfter(commits.newest(), after)) {
+      return Optional.of(Collections.emptySortedSet());
+    } else if (after == 0 || Timestamps.isAfter(commits.after(), after)) {
       return Optional.empty();
     }
-    SortedSet<Bytes> keys = new TreeSet<>();
-    for (Version version : versions.tailSet(new Version(after + 1, FIRST))) {
-      if (Timestamps.isAfter(version.commitTs(), upTo)) {
-        break;
-      }
-      if (range.contains(version.storedKey())) {
-        keys.add(Bytes.wrap(MvccKeys.withoutTimestamp(version.storedKey())));
+    try {
+      return Timestamps.isAfter(view.safePoint(), after) && !isKept(view.data(), range, after)
+          ? Optional.empty()
+          : IndexScan.run(view.data(), range, after, earlier(wanted.upTo(), commits.newest()));
+    } catch (CorruptDataException unreadable) {
+      LOG.warn("Cannot read the commit index; scanning the region instead", unreadable);
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether the range is within one table whose entries were kept since a timestamp. */
+  private static boolean isKept(EngineReader engine, KeyRange range, long since) {
+    byte[] group = IndexKeys.groupOf(range.start().unsafeArray());
+    return range.within(KeyRange.prefix(group)).equals(range)
+        && marker(engine, group).filter(deleted -> !Timestamps.isAfter(deleted, since)).isPresent();
+  }
+
+  private static Optional<Long> marker(EngineReader engine, byte[] group) {
+    return Optional.ofNullable(engine.get(ColumnFamily.COMMITS, group))
+        .map(value -> ByteBuffer.wrap(value).getLong());
+  }
+
+  /**
+   * Deletes the entries that no query needs. Calls must not overlap.
+   *
+   * @param safePoint the store's GC safe point
+   * @param retained the ranges whose changes are kept for longer
+   */
+  public static void trim(Engine engine, long safePoint, List<RetainedRange> retained) {
+    WriteBatch batch = new WriteBatch();
+    Map<Bytes, Long> kept = new TreeMap<>();
+    for (RetainedRange range : retained) {
+      byte[] start = range.getStartKey().toByteArray();
+      if (IndexKeys.TABLES.contains(start)) {
+        byte[] group = IndexKeys.groupOf(start);
+        long since = Timestamps.max(range.getSince(), marker(engine, group).orElse(safePoint));
+        kept.put(Bytes.wrap(group), since);
+        batch.put(
+            ColumnFamily.COMMITS, group, ByteBuffer.allocate(Long.BYTES).putLong(since).array());
       }
     }
-    return Optional.of(keys);
+    try (EngineIterator entries = engine.iterator(ColumnFamily.COMMITS, IterateOptions.all())) {
+      for (boolean more = entries.seekToFirst(); more; ) {
+        byte[] oldest = entries.key();
+        byte[] group = IndexKeys.group(oldest);
+        Long since = kept.get(Bytes.wrap(group));
+        if (since != null && IndexKeys.isMarker(oldest)) {
+          more = entries.next();
+          continue;
+        }
+        long firstKept = IndexKeys.bucketOf(since == null ? safePoint : since);
+        if (IndexKeys.isMarker(oldest) || IndexKeys.bucket(oldest) < firstKept) {
+          batch.deleteRange(ColumnFamily.COMMITS, oldest, IndexKeys.start(group, firstKept));
+        }
+        more = entries.seek(IndexKeys.end(group));
+      }
+    }
+    if (!batch.isEmpty()) {
+      engine.write(batch, false);
+    }
+  }
+
+  private static long earlier(long a, long b) {
+    return Timestamps.isAfter(a, b) ? b : a;
   }
 }

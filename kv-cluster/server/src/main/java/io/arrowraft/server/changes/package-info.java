@@ -1,19 +1,21 @@
 /**
- * An index of recent commits, which makes the cost of repeated change queries proportional to the
- * number of changes instead of the size of the region.
+ * The commit index, which makes the cost of a change query proportional to the number of changes
+ * instead of the size of the region.
  *
  * <ol>
- *   <li>The index only supplies candidate keys. Versions, values, locks and the safe point are read
- *       from the request's snapshot, as they are without the index. Extra keys are therefore
- *       harmless, and the index does not need to track removals.
- *   <li>The index contains every commit above its floor timestamp, for any snapshot between the one
- *       it was built from and the position of its change stream. All other queries scan the region.
- *   <li>The index is dropped after a merge, an import or a Raft snapshot, because the stream does
- *       not list the keys that these add.
- *   <li>When the index reaches its memory limit, it evicts the oldest commits and raises the floor.
+ *   <li>The index only supplies candidate keys. Versions, values and locks are read from the
+ *       request's snapshot, as they are without the index. Extra entries are therefore harmless,
+ *       and the index does not track removals.
+ *   <li>An entry is written in the same batch as its commit record. Its key does not name a region,
+ *       so restarts, splits, merges and leader changes do not affect it.
+ *   <li>Imports and Raft snapshots add commits without entries. {@link
+ *       io.arrowraft.server.changes.IndexedCommits} records up to which timestamp they did, and a
+ *       query that starts earlier scans the region.
+ *   <li>Entries are deleted below the GC safe point. A table that retains its changes has a marker
+ *       with the timestamp up to which they were deleted.
  * </ol>
  *
- * <p>Threading: all work runs on the read pool, under a per-region lock that the apply loop never
- * acquires.
+ * <p>Threading: apply loops add entries, the read pool reads them, and garbage collection deletes
+ * them. They share only the engine. See decision record 0069.
  */
 package io.arrowraft.server.changes;

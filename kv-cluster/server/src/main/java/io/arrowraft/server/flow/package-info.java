@@ -68,8 +68,6 @@
  * <td>{@code SnapshotLimits.bytesPerSecond}</td><td>100 MiB/s</td></tr>
  * <tr><td>writes buffered in change streams</td>
  * <td>{@code ChangeStreams.BUFFER_BYTES_MAX}</td><td>32 MiB</td></tr>
- * <tr><td>indexes of recent commits</td>
- * <td>{@code RecentChanges.BYTES_MAX}</td><td>32 MiB</td></tr>
  * </table>
  *
  * <p>Threading: {@link io.arrowraft.server.flow.FlowController} is thread-safe. The probe runs on

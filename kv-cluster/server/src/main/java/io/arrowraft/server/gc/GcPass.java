@@ -1,6 +1,10 @@
 package io.arrowraft.server.gc;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamps;
+import io.arrowraft.proto.store.RetainedRange;
+import io.arrowraft.proto.store.Retention;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
@@ -10,6 +14,7 @@ import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.state.Retentions;
 import io.arrowraft.server.txn.InternalCall;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.server.txn.SnapshotReads;
@@ -18,8 +23,10 @@ import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.mvcc.GarbageScan;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -67,7 +74,7 @@ final class GcPass {
   }
 
   /** Parameters of a pass over one region. */
-  private record Run(RegionView region, long safePoint, KeyRange range) {
+  private record Run(RegionView region, long safePoint, List<RetainedRange> retained) {
     RegionContext request(TimeSource time) {
       return new RegionContext(
           region.region().getId(),
@@ -76,6 +83,39 @@ final class GcPass {
           0,
           false,
           Deadline.after(PAGE_TIMEOUT, time));
+    }
+  }
+
+  /** A key range that is collected up to one timestamp. */
+  private record Part(KeyRange keys, long safePoint) {}
+
+  /**
+   * The parts that a pass has yet to scan.
+   *
+   * @param coverRegion false if a retained range is omitted, because its timestamp has not advanced
+   */
+  private record Parts(Queue<Part> waiting, boolean coverRegion) {
+    static Parts of(Run run, Retention before) {
+      KeyRange region = RegionBounds.of(run.region().region()).range();
+      Queue<Part> parts = new ArrayDeque<>();
+      boolean coverRegion = true;
+      Bytes next = region.start();
+      for (RetainedRange range : run.retained()) {
+        KeyRange keys = Retentions.keysOf(range);
+        if (!keys.start().equals(next)) {
+          parts.add(new Part(new KeyRange(next, keys.start()), run.safePoint()));
+        }
+        if (Timestamps.isAfter(range.getSince(), Retentions.since(before, keys).orElse(0))) {
+          parts.add(new Part(keys, range.getSince()));
+        } else {
+          coverRegion = false;
+        }
+        next = keys.end();
+      }
+      if (run.retained().isEmpty() || !next.equals(region.end())) {
+        parts.add(new Part(new KeyRange(next, region.end()), run.safePoint()));
+      }
+      return new Parts(parts, coverRegion);
     }
   }
 
@@ -93,48 +133,98 @@ final class GcPass {
   /**
    * Runs a GC pass over a region.
    *
+   * @param retained the region's ranges that are collected only up to their own timestamps
+   * @param hasGarbage false to only record these ranges in the region
    * @return a stage that fails if the region has moved
    */
-  CompletionStage<Void> run(RegionView region, long safePoint) {
-    Run run = new Run(region, safePoint, RegionBounds.of(region.region()).range());
-    return page(run, GarbageScan.Position.startOf(run.range()), 0);
+  CompletionStage<Void> run(
+      RegionView region, long safePoint, List<RetainedRange> retained, boolean hasGarbage) {
+    Run run = new Run(region, safePoint, retained);
+    return retain(run)
+        .thenCompose(
+            before ->
+                hasGarbage
+                    ? next(run, Parts.of(run, before), 0)
+                    : CompletableFuture.completedFuture(null));
   }
 
-  private CompletionStage<Void> page(Run run, GarbageScan.Position from, long leftBefore) {
+  /** Replicates the retained ranges if they have changed, and returns the previous record. */
+  private CompletionStage<Retention> retain(Run run) {
+    if (run.retained().isEmpty()) {
+      return CompletableFuture.completedFuture(Retention.getDefaultInstance());
+    }
+    record Found(Retention retention, long term, long index) {}
+    return reads
+        .read(
+            run.request(time),
+            InternalCall.INSTANCE,
+            snapshot ->
+                new Found(
+                    Retentions.stored(snapshot.data(), snapshot.region()),
+                    snapshot.term(),
+                    snapshot.appliedIndex()))
+        .thenCompose(
+            found ->
+                Retentions.granted(found.retention(), run.retained())
+                        .equals(found.retention().getRangesList())
+                    ? CompletableFuture.completedFuture(found.retention())
+                    : regions
+                        .collect(
+                            run.request(time),
+                            found.term(),
+                            new CollectStep(
+                                run.safePoint(), found.index(), List.of(), 0, run.retained()))
+                        .thenApply(applied -> found.retention()));
+  }
+
+  private CompletionStage<Void> next(Run run, Parts parts, long leftBefore) {
+    return parts.waiting().isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : page(
+            run, parts, GarbageScan.Position.startOf(parts.waiting().element().keys()), leftBefore);
+  }
+
+  private CompletionStage<Void> page(
+      Run run, Parts parts, GarbageScan.Position from, long leftBefore) {
     if (stopped) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("The store is shutting down."));
     }
     if (flow.severity() > 0) {
-      return pause(BUSY_PAUSE).thenCompose(rested -> page(run, from, leftBefore));
+      return pause(BUSY_PAUSE).thenCompose(rested -> page(run, parts, from, leftBefore));
     }
     long since = time.nanos();
+    Part part = parts.waiting().element();
     return reads
-        .read(run.request(time), InternalCall.INSTANCE, snapshot -> scanPage(snapshot, run, from))
+        .read(run.request(time), InternalCall.INSTANCE, snapshot -> scanPage(snapshot, part, from))
         .thenCompose(
             read -> {
               GarbageScan.Page page = read.page();
               long left = leftBefore + page.remaining();
-              return remove(run, read, left)
+              if (page.nextPage().isEmpty()) {
+                parts.waiting().remove();
+              }
+              boolean isCounted = parts.waiting().isEmpty() && parts.coverRegion();
+              return remove(run, read, isCounted ? left - run.region().garbage() : 0)
                   .thenCompose(
                       applied ->
                           page.nextPage().isEmpty()
-                              ? CompletableFuture.completedFuture(null)
+                              ? next(run, parts, left)
                               : pause(rest(page, time.nanos() - since))
-                                  .thenCompose(rested -> page(run, page.nextPage().get(), left)));
+                                  .thenCompose(
+                                      rested -> page(run, parts, page.nextPage().get(), left)));
             });
   }
 
-  private Read scanPage(RegionSnapshot snapshot, Run run, GarbageScan.Position from) {
+  private Read scanPage(RegionSnapshot snapshot, Part part, GarbageScan.Position from) {
     return new Read(
-        GarbageScan.run(snapshot.data(), run.range(), run.safePoint(), from, config.page()),
+        GarbageScan.run(snapshot.data(), part.keys(), part.safePoint(), from, config.page()),
         snapshot.term(),
         snapshot.appliedIndex());
   }
 
-  private CompletionStage<Void> remove(Run run, Read read, long left) {
+  private CompletionStage<Void> remove(Run run, Read read, long correction) {
     GarbageScan.Page page = read.page();
-    long correction = page.nextPage().isEmpty() ? left - run.region().garbage() : 0;
     if (page.writes().isEmpty() && correction == 0) {
       return CompletableFuture.completedFuture(null);
     }
@@ -145,7 +235,7 @@ final class GcPass {
         .collect(
             run.request(time),
             read.term(),
-            new CollectStep(run.safePoint(), read.index(), removals, correction))
+            new CollectStep(run.safePoint(), read.index(), removals, correction, run.retained()))
         .thenRun(() -> removed.increment(page.writes().size()));
   }
 

@@ -2,6 +2,7 @@ package io.arrowraft.server.gc;
 
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.proto.pd.GcProgress;
+import io.arrowraft.proto.store.RetainedRange;
 import io.arrowraft.raft.grpc.RaftAddressResolver;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
@@ -10,11 +11,15 @@ import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.Timer;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.server.changes.CommitIndex;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.region.RegionView;
+import io.arrowraft.server.state.Retentions;
 import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.server.txn.TxnCommands;
+import io.arrowraft.storage.engine.CorruptDataException;
+import io.arrowraft.storage.engine.Engine;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -40,6 +45,8 @@ public final class GcWorker {
   private final GcConfig config;
   private final RegionStore regions;
   private final PdClient pd;
+  private final Engine engine;
+  private final RetentionPolicy policy;
   private final EventLoop loop;
   private final WorkerPool readers;
   private final TimeSource time;
@@ -54,6 +61,12 @@ public final class GcWorker {
   private long target;
   private long collectable;
   private long endBefore;
+
+  /** The value of {@link #collectable} before the policy was last read, and the result. */
+  private long removable;
+
+  private List<RetainedRange> retained = List.of();
+  private boolean readingPolicy;
   private int sweeping;
   private boolean collecting;
   private boolean stopped;
@@ -73,12 +86,16 @@ public final class GcWorker {
       FlowController flow,
       PdClient pd,
       RaftAddressResolver addresses,
-      RpcClient client) {}
+      RpcClient client,
+      Engine engine,
+      RetentionPolicy policy) {}
 
   public GcWorker(GcConfig config, Environment environment, Store store) {
     this.config = config;
     this.regions = store.regions();
     this.pd = store.pd();
+    this.engine = store.engine();
+    this.policy = store.policy();
     this.time = environment.time();
     this.loop = environment.loops().newLoop("gc");
     this.readers = environment.loops().newPool("gc-read", 1, READS_WAITING_MAX);
@@ -174,6 +191,44 @@ public final class GcWorker {
     if (advanced) {
       queueDueRegions();
     }
+    if (!readingPolicy && GcProgressTracker.isBelow(removable, collectable)) {
+      readPolicy(collectable);
+    }
+  }
+
+  /** No version is removed at a timestamp before a later read has shown what must be retained. */
+  private void readPolicy(long safePoint) {
+    readingPolicy = true;
+    run(
+        () ->
+            policy
+                .read()
+                .thenApply(rules -> rules.stream().map(rule -> rule.at(safePoint)).toList())
+                .thenApplyAsync(ranges -> trimCommitIndex(safePoint, ranges), readers),
+        (ranges, failure) -> {
+          readingPolicy = false;
+          if (failure == null) {
+            retained = ranges;
+            removable = safePoint;
+            queueDueRegions();
+          } else if (!stopped) {
+            failures.increment();
+            LOG.warn(
+                "Failed to read the retention of the tables; no versions are removed",
+                Async.cause(failure));
+          }
+        });
+  }
+
+  private List<RetainedRange> trimCommitIndex(long safePoint, List<RetainedRange> ranges) {
+    regions.raiseSafePoint(safePoint);
+    try {
+      CommitIndex.trim(engine, safePoint, ranges);
+    } catch (CorruptDataException unreadable) {
+      failures.increment();
+      LOG.warn("Failed to delete the old entries of the commit index", unreadable);
+    }
+    return ranges;
   }
 
   /**
@@ -216,8 +271,8 @@ public final class GcWorker {
           toSweep.add(id);
         }
       } else if (needsPasses
-          && isDirty(view)
-          && GcProgressTracker.isBelow(entry.collected(), collectable)) {
+          && GcProgressTracker.isBelow(entry.collected(), removable)
+          && (isDirty(view) || !Retentions.within(retained, view.region()).isEmpty())) {
         toCollect.add(id);
       }
     }
@@ -272,11 +327,12 @@ public final class GcWorker {
 
   private void collect(RegionView region) {
     GcProgressTracker.Entry entry = tracker.of(region.region().getId());
-    long at = collectable;
+    long at = removable;
+    List<RetainedRange> kept = Retentions.within(retained, region.region());
     entry.begin();
     collecting = true;
     run(
-        () -> versions.run(region, at),
+        () -> versions.run(region, at, kept, kept.isEmpty() || isDirty(region)),
         (none, failure) -> {
           collecting = false;
           if (failure == null) {

@@ -1,6 +1,7 @@
 package io.arrowraft.server.ingest;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.server.state.Mutations;
 import io.arrowraft.storage.engine.ColumnFamily;
@@ -33,6 +34,7 @@ final class FamilyFile implements AutoCloseable {
   private long deletes;
   private long bytes;
   private long lowestTimestamp;
+  private long highestTimestamp;
 
   /**
    * Creates a file writer.
@@ -103,12 +105,13 @@ final class FamilyFile implements AutoCloseable {
 
   /**
    * Records the commit timestamp of the versions written next, so that the file's metadata has the
-   * lowest commit timestamp.
+   * lowest and the highest one.
    */
   void committedAt(long timestamp) {
     if (lowestTimestamp == 0 || Long.compareUnsigned(timestamp, lowestTimestamp) < 0) {
       lowestTimestamp = timestamp;
     }
+    highestTimestamp = Timestamps.max(highestTimestamp, timestamp);
   }
 
   String name() {
@@ -145,6 +148,7 @@ final class FamilyFile implements AutoCloseable {
         .setBytes(bytes)
         .setChecksum((int) checksum.getValue())
         .setCommitTimestamp(lowestTimestamp)
+        .setLaterCommitTimestamp(highestTimestamp == lowestTimestamp ? 0 : highestTimestamp)
         .build();
   }
 

@@ -14,6 +14,7 @@ import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.replica.ApplyContext;
 import io.arrowraft.server.state.KeyRanges;
 import io.arrowraft.server.state.RegionRecords;
+import io.arrowraft.server.state.Retentions;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,9 @@ public final class MergeApply {
     context.setMerged(
         MergedRegions.with(context.merged(), ready.state().getMergedList(), absorbed));
     context.setCounts(context.counts().plus(ready.counts()));
+    context.setCommits(context.commits().plus(ready.commits()));
+    context.setRetention(
+        Retentions.merged(context.retention(), ready.state().getRetention(), context.region()));
     writeTombstone(context.batch(), ready.state(), context.region().getId());
     changed(entry);
     context.announce(

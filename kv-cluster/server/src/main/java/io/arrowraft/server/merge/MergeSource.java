@@ -1,6 +1,7 @@
 package io.arrowraft.server.merge;
 
 import io.arrowraft.proto.store.RegionState;
+import io.arrowraft.server.changes.IndexedCommits;
 import io.arrowraft.server.state.RegionSizeStats;
 import java.util.Objects;
 
@@ -10,7 +11,8 @@ import java.util.Objects;
  *
  * @param state the region state as stored in the engine
  */
-public record MergeSource(RegionState state, long appliedIndex, RegionSizeStats counts) {
+public record MergeSource(
+    RegionState state, long appliedIndex, RegionSizeStats counts, IndexedCommits commits) {
   public MergeSource {
     Objects.requireNonNull(state, "state");
     Objects.requireNonNull(counts, "counts");

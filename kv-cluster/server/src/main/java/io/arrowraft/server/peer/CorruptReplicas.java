@@ -1,11 +1,13 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.proto.store.ApplyState;
 import io.arrowraft.proto.store.DamagedReplica;
 import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.server.replica.ReplicaHost;
 import io.arrowraft.server.state.KeyRanges;
 import io.arrowraft.server.state.RegionRecords;
+import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
@@ -163,6 +165,10 @@ final class CorruptReplicas implements ReplicaHost.CorruptionTracker {
       throw CorruptDataException.withoutLocation(
           "The store's metadata records cannot be read: " + damage, null);
     }
+    if (damage.family() == ColumnFamily.COMMITS) {
+      forgetIndexedCommits(here);
+      return;
+    }
     List<RegionState> owners =
         here.stream()
             .filter(state -> state.getPhase() != RegionPhase.TOMBSTONE)
@@ -184,6 +190,23 @@ final class CorruptReplicas implements ReplicaHost.CorruptionTracker {
           owner.getPeerId(),
           "one of its SST files cannot be read: " + damage);
     }
+  }
+
+  /** The commit index is derived data. Its loss only makes change queries scan older commits. */
+  private void forgetIndexedCommits(Collection<RegionState> here) {
+    WriteBatch batch = new WriteBatch();
+    for (RegionState state : here) {
+      long id = state.getRegion().getId();
+      RegionRecords.applyState(engine, id)
+          .filter(ApplyState::hasCommits)
+          .map(ApplyState::toBuilder)
+          .ifPresent(
+              applied -> {
+                applied.getCommitsBuilder().setIndexedAfter(applied.getCommits().getNewest());
+                RegionRecords.putApplyState(batch, id, applied.build());
+              });
+    }
+    engine.write(batch, true);
   }
 
   /**

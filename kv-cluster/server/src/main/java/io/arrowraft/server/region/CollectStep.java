@@ -1,5 +1,6 @@
 package io.arrowraft.server.region;
 
+import io.arrowraft.proto.store.RetainedRange;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.List;
 
@@ -10,10 +11,22 @@ import java.util.List;
  * @param viewIndex applied index of the snapshot from which the removals were computed
  * @param removals deletions of stored keys, all within the region
  * @param garbageChange amount to add to the region's garbage count
+ * @param retained the ranges that are collected only up to their own timestamps
  */
 public record CollectStep(
-    long safePoint, long viewIndex, List<WriteBatch.Operation> removals, long garbageChange) {
+    long safePoint,
+    long viewIndex,
+    List<WriteBatch.Operation> removals,
+    long garbageChange,
+    List<RetainedRange> retained) {
   public CollectStep {
     removals = List.copyOf(removals);
+    retained = List.copyOf(retained);
+  }
+
+  /** Creates a step without retained ranges. */
+  public CollectStep(
+      long safePoint, long viewIndex, List<WriteBatch.Operation> removals, long garbageChange) {
+    this(safePoint, viewIndex, removals, garbageChange, List.of());
   }
 }

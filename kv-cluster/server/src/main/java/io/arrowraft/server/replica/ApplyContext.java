@@ -7,8 +7,10 @@ import io.arrowraft.proto.store.MergeState;
 import io.arrowraft.proto.store.MergedRegion;
 import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.RegionState;
+import io.arrowraft.proto.store.Retention;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.runtime.Invariant;
+import io.arrowraft.server.changes.IndexedCommits;
 import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.region.RegionEvent;
 import io.arrowraft.server.region.RegionObservers;
@@ -40,6 +42,10 @@ public final class ApplyContext {
   private List<MergedRegion> merged;
   private long followedFrom;
 
+  // Null until {@link #completeRecords}, if the replica has no such record.
+  private IndexedCommits commits;
+  private Retention retention;
+
   private WriteBatch batch = new WriteBatch();
   private List<RegionEvent> events = new ArrayList<>();
   private List<EntryOutcome> outcomes = new ArrayList<>();
@@ -64,6 +70,40 @@ public final class ApplyContext {
     merging = stored.getPhase() == RegionPhase.MERGING ? stored.getMerge() : null;
     merged = stored.getMergedList();
     followedFrom = stored.getFollowedFrom();
+    commits = applied.hasCommits() ? IndexedCommits.of(applied.getCommits()) : null;
+    retention = stored.hasRetention() ? stored.getRetention() : null;
+  }
+
+  /**
+   * Derives the records that a replica lacks after a bootstrap, a recovery or an upgrade. May scan
+   * the region.
+   *
+   * @param safePoint the store's GC safe point
+   */
+  public void completeRecords(long safePoint) {
+    if (commits == null) {
+      commits = IndexedCommits.scan(engine, region);
+    }
+    if (retention == null) {
+      retention = Retention.newBuilder().setCollected(safePoint).build();
+      putRegionState();
+    }
+  }
+
+  public IndexedCommits commits() {
+    return commits;
+  }
+
+  public void setCommits(IndexedCommits changed) {
+    commits = changed;
+  }
+
+  public Retention retention() {
+    return retention;
+  }
+
+  public void setRetention(Retention changed) {
+    retention = changed;
   }
 
   public Region region() {
@@ -124,7 +164,8 @@ public final class ApplyContext {
             .setRegion(region)
             .setPeerId(peerId)
             .addAllMerged(merged)
-            .setFollowedFrom(followedFrom);
+            .setFollowedFrom(followedFrom)
+            .setRetention(retention);
     return merging == null
         ? state.setPhase(RegionPhase.NORMAL).build()
         : state.setPhase(RegionPhase.MERGING).setMerge(merging).build();
@@ -213,6 +254,7 @@ public final class ApplyContext {
             .setAppliedIndex(appliedIndex)
             .setAppliedTerm(appliedTerm)
             .setCounts(counts.toProto())
+            .setCommits(commits.toProto())
             .build());
     engine.write(batch, sync);
     batch = new WriteBatch();

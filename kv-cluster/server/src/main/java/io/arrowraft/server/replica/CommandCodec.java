@@ -44,7 +44,8 @@ public final class CommandCodec {
                 CollectCommand.newBuilder()
                     .setSafePoint(step.safePoint())
                     .addAllMutations(Mutations.encode(step.removals()).getMutationsList())
-                    .setGarbageChange(step.garbageChange()))
+                    .setGarbageChange(step.garbageChange())
+                    .addAllRetained(step.retained()))
             .build());
   }
 

@@ -1,38 +1,23 @@
 package io.arrowraft.server.service;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
-import io.arrowraft.proto.history.Change;
-import io.arrowraft.proto.history.Continuation;
 import io.arrowraft.proto.history.HistoryGrpc;
 import io.arrowraft.proto.history.ScanChangesRequest;
 import io.arrowraft.proto.history.ScanChangesResponse;
-import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcService;
-import io.arrowraft.server.changes.RecentChanges;
 import io.arrowraft.server.flow.MemoryGuard;
 import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.slowlog.SlowLog;
 import io.arrowraft.server.txn.ChangeReads;
-import io.arrowraft.server.txn.LockInfos;
-import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.ReadViews;
-import io.arrowraft.server.txn.ReplicaReads;
-import io.arrowraft.server.txn.SnapshotReads;
 import io.arrowraft.server.txn.TimestampSync;
 import io.arrowraft.storage.mvcc.ChangeScan;
-import io.arrowraft.storage.mvcc.LockedKey;
-import io.arrowraft.storage.mvcc.MvccChange;
 import io.arrowraft.storage.mvcc.ReadView;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -54,26 +39,22 @@ final class ChangeRequests {
 
   private final RequestGate gate;
   private final RequestResponder responder;
-  private final SnapshotReads reads;
-  private final MemoryLocks memoryLocks;
+  private final ChangeQueries queries;
   private final TimestampSync sync;
-  private final RecentChanges recent;
+
   private final GrantGuard grants;
 
   ChangeRequests(
       RequestGate gate,
       RequestResponder responder,
-      SnapshotReads reads,
-      MemoryLocks memoryLocks,
+      ChangeQueries queries,
       TimestampSync sync,
-      RecentChanges recent,
       GrantGuard grants) {
     this.gate = gate;
     this.responder = responder;
-    this.reads = reads;
-    this.memoryLocks = memoryLocks;
+    this.queries = queries;
     this.sync = sync;
-    this.recent = recent;
+
     this.grants = grants;
   }
 
@@ -109,33 +90,13 @@ final class ChangeRequests {
                               + " of a change query is in the future, so more changes can commit"
                               + " before it. Use a timestamp from the placement driver.");
                     }
-                    return read(region, call, wanted, view);
+                    long bytesMax = Math.min(PAGE_BYTES_MAX, gate.responseBytesMax());
+                    ChangeQueries.Query query = new ChangeQueries.Query(region, call, wanted, view);
+                    return request.getRegionsCount() == 0
+                        ? queries.page(query, bytesMax)
+                        : queries.regions(query, request.getRegionsList(), bytesMax);
                   });
         });
-  }
-
-  private CompletionStage<ScanChangesResponse> read(
-      RegionContext region, RpcCall call, ChangeReads.Request wanted, ReadView view) {
-    KeyRange keys = new KeyRange(wanted.start(), wanted.end());
-    memoryLocks.observeRead(view.readTs());
-    Optional<LockedKey> blocking = memoryLocks.blockingSealed(keys, view);
-    if (blocking.isPresent()) {
-      return CompletableFuture.completedFuture(locked(List.of(blocking.get())));
-    }
-    long bytesMax = Math.min(PAGE_BYTES_MAX, gate.responseBytesMax());
-    return reads.read(
-        region,
-        call,
-        /* rows= */ Integer.MAX_VALUE,
-        () -> ReplicaReads.describeSealed(keys, view),
-        snapshot ->
-            response(
-                ChangeReads.read(
-                    snapshot,
-                    wanted,
-                    view,
-                    bytesMax,
-                    range -> recent.changedKeys(snapshot, range, wanted.wanted()))));
   }
 
   private ChangeReads.Request wanted(ScanChangesRequest request) {
@@ -159,44 +120,5 @@ final class ChangeRequests {
         request.getFromVersion() == 0
             ? Optional.empty()
             : Optional.of(new ChangeScan.Position(start, request.getFromVersion())));
-  }
-
-  private static ScanChangesResponse response(ChangeReads.Result page) {
-    if (!page.locks().isEmpty()) {
-      return locked(page.locks());
-    }
-    ScanChangesResponse.Builder response = ScanChangesResponse.newBuilder();
-    page.changes().forEach(change -> response.addChanges(message(change)));
-    page.rest()
-        .ifPresent(
-            rest ->
-                response.setRest(
-                    Continuation.newBuilder()
-                        .setStartKey(wrap(rest.key()))
-                        .setFromVersion(rest.upTo())));
-    return response.build();
-  }
-
-  private static Change message(MvccChange change) {
-    Change.Builder message =
-        Change.newBuilder()
-            .setKey(wrap(change.key()))
-            .setStartVersion(change.startTs())
-            .setCommitVersion(change.commitTs())
-            .setTxnSource(change.txnSource());
-    change.value().ifPresent(value -> message.setValue(wrap(value)));
-    change.previous().ifPresent(value -> message.setPreviousValue(wrap(value)));
-    return message.build();
-  }
-
-  private static ScanChangesResponse locked(List<LockedKey> locks) {
-    ScanChangesResponse.Builder response = ScanChangesResponse.newBuilder();
-    locks.forEach(
-        locked -> response.addErrors(KeyError.newBuilder().setLocked(LockInfos.of(locked))));
-    return response.build();
-  }
-
-  private static ByteString wrap(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
   }
 }

@@ -4,13 +4,12 @@ import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeRequest;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeResponse;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
-import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.server.activity.StoreActivity;
 import io.arrowraft.server.batch.BatchStreams;
-import io.arrowraft.server.changes.RecentChanges;
+import io.arrowraft.server.changes.CommitIndex;
 import io.arrowraft.server.columnar.ChunkFiles;
 import io.arrowraft.server.columnar.ChunkHandover;
 import io.arrowraft.server.columnar.ChunkLocator;
@@ -63,7 +62,7 @@ public final class StoreServices implements AutoCloseable {
   private final MemoryLocks memoryLocks;
   private final MaxTsLimit maxTsLimit;
   private final StoreActivity activity;
-  private final RecentChanges recentChanges;
+
   private final TimestampResolver resolver;
 
   /**
@@ -114,12 +113,7 @@ public final class StoreServices implements AutoCloseable {
         environment.loops().newPool("read", config.readThreads(), config.readQueueMax());
     SnapshotReads reads = new SnapshotReads(regions, readers, time);
     this.resolver = new TimestampResolver(regions, memoryLocks, readers);
-    this.recentChanges =
-        new RecentChanges(
-            served.streams(),
-            task -> readers.execute(task, Priority.LOW),
-            time,
-            environment.meters());
+
     WriteScheduler scheduler =
         new WriteScheduler(
             regions,
@@ -190,7 +184,12 @@ public final class StoreServices implements AutoCloseable {
         List.of(
             tikv.bind(activity, memory, batchStreams, served.grants()),
             new ChangeRequests(
-                    gate, responder, reads, memoryLocks, sync, recentChanges, served.grants())
+                    gate,
+                    responder,
+                    new ChangeQueries(
+                        regions, reads, memoryLocks, new CommitIndex(environment.meters()), time),
+                    sync,
+                    served.grants())
                 .bind(activity.slowLog(), memory),
             activity.service(environment.loops().newPool("activity", 1, ACTIVITY_REQUESTS_MAX)));
   }
@@ -264,11 +263,6 @@ public final class StoreServices implements AutoCloseable {
   /** Returns the resolver that publishes resolved timestamps to change streams. */
   public TimestampResolver resolver() {
     return resolver;
-  }
-
-  /** Returns the tracker of recently changed keys. */
-  public RecentChanges recentChanges() {
-    return recentChanges;
   }
 
   /** Returns the columnar tier, which is started and stopped with the replicas. */

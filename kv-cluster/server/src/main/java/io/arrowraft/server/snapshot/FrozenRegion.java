@@ -67,7 +67,7 @@ final class FrozenRegion implements AutoCloseable {
       data.close();
       return Optional.empty();
     }
-    SnapshotManifest manifest =
+    SnapshotManifest.Builder manifest =
         SnapshotManifest.newBuilder()
             .setRegion(state.get().getRegion())
             .setIndex(applied.get().getAppliedIndex())
@@ -75,9 +75,14 @@ final class FrozenRegion implements AutoCloseable {
             .setId(id)
             .setCounts(applied.get().getCounts())
             .addAllMerged(state.get().getMergedList())
-            .setSafePoint(RegionRecords.safePoint(data))
-            .build();
-    return Optional.of(new FrozenRegion(data, manifest, chunkBytes));
+            .setSafePoint(RegionRecords.safePoint(data));
+    if (state.get().hasRetention()) {
+      manifest.setRetention(state.get().getRetention());
+    }
+    if (applied.get().hasCommits()) {
+      manifest.setNewestCommit(applied.get().getCommits().getNewest());
+    }
+    return Optional.of(new FrozenRegion(data, manifest.build(), chunkBytes));
   }
 
   SnapshotManifest manifest() {

@@ -4,8 +4,10 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.ApplyState;
 import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.RegionState;
+import io.arrowraft.proto.store.Retention;
 import io.arrowraft.proto.store.SnapshotChunk;
 import io.arrowraft.proto.store.SnapshotManifest;
+import io.arrowraft.server.changes.IndexedCommits;
 import io.arrowraft.server.state.DataFamilies;
 import io.arrowraft.server.state.Mutations;
 import io.arrowraft.server.state.RegionRecords;
@@ -51,6 +53,10 @@ public final class SnapshotInstaller {
             .setStagedChunks(staged.chunks())
             .addAllMerged(manifest.getMergedList())
             .setFollowedFrom(manifest.getRegion().getRegionEpoch().getVersion())
+            .setRetention(
+                manifest.hasRetention()
+                    ? manifest.getRetention()
+                    : Retention.newBuilder().setCollected(manifest.getSafePoint()).build())
             .build();
     WriteBatch batch = new WriteBatch();
     replaced.ifPresent(region -> DataFamilies.deleteRange(batch, region));
@@ -127,12 +133,15 @@ public final class SnapshotInstaller {
       this.applying = applying;
       this.manifest = applying.getSnapshot();
       this.regionId = manifest.getRegion().getId();
-      this.applied =
+      ApplyState.Builder state =
           ApplyState.newBuilder()
               .setAppliedIndex(manifest.getIndex())
               .setAppliedTerm(manifest.getTerm())
-              .setCounts(manifest.getCounts())
-              .build();
+              .setCounts(manifest.getCounts());
+      if (manifest.hasNewestCommit()) {
+        state.setCommits(IndexedCommits.none(manifest.getNewestCommit()).toProto());
+      }
+      this.applied = state.build();
     }
 
     /** Performs one step. Returns false when only {@link #complete} remains. */

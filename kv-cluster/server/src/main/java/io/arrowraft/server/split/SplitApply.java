@@ -15,6 +15,7 @@ import io.arrowraft.server.state.DataFamilies;
 import io.arrowraft.server.state.InitialLog;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.state.RegionSizeStats;
+import io.arrowraft.server.state.Retentions;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.WriteBatch;
 import java.util.ArrayList;
@@ -79,6 +80,7 @@ public final class SplitApply {
     List<NewReplica> created = write(context.batch(), parts, counts);
     context.setRegion(parts.remainder());
     context.setCounts(counts.apply(parts.remainder()));
+    context.setRetention(Retentions.part(context.retention(), parts.remainder()));
     context.putRegionState();
     context.changed(entry, parts.all());
     context.announce(new RegionEvent.Split(context.region().getId(), entry.index(), parts.all()));
@@ -153,8 +155,14 @@ public final class SplitApply {
               .setPhase(RegionPhase.NORMAL)
               .setRegion(child)
               .setPeerId(peer.getId())
+              .setRetention(Retentions.part(context.retention(), child))
               .build());
-      RegionRecords.putApplyState(batch, child.getId(), InitialLog.applyState(counts.apply(child)));
+      RegionRecords.putApplyState(
+          batch,
+          child.getId(),
+          InitialLog.applyState(counts.apply(child)).toBuilder()
+              .setCommits(context.commits().toProto())
+              .build());
       created.add(new NewReplica(child, peer.getId()));
     }
     return created;

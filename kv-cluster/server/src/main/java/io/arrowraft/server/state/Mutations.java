@@ -71,10 +71,11 @@ public final class Mutations {
       case RAW -> Family.RAW;
       case RAW_LOCK -> Family.RAW_LOCK;
       case RAW_WRITE -> Family.RAW_WRITE;
-      case RAFT ->
+      case RAFT, COMMITS ->
           throw new IllegalArgumentException(
-              "The raft column family holds the store's metadata and cannot be written by"
-                  + " commands");
+              "The column family "
+                  + family.familyName()
+                  + " is local to a store and cannot be written by commands");
     };
   }
 

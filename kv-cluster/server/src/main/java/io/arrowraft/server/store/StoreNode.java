@@ -33,11 +33,13 @@ import io.arrowraft.runtime.security.GrantAuthority;
 import io.arrowraft.server.columnar.PolicyRefresh;
 import io.arrowraft.server.columnar.TableCatalog;
 import io.arrowraft.server.gc.GcWorker;
+import io.arrowraft.server.gc.RetentionPolicy;
 import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.ingest.ImportServices;
 import io.arrowraft.server.lockwait.ClusterDeadlockDetector;
 import io.arrowraft.server.lockwait.DeadlockDetectorService;
 import io.arrowraft.server.peer.StoreRegions;
+import io.arrowraft.server.raw.ApiVersion;
 import io.arrowraft.server.region.RegionObserver;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.service.LimitErrors;
@@ -99,6 +101,7 @@ public final class StoreNode implements AutoCloseable {
   private final List<RpcService> hosted = new ArrayList<>();
   private volatile GrantGuard grants = GrantGuard.NONE;
   private volatile Optional<TableCatalog> catalog = Optional.empty();
+  private volatile RetentionPolicy retention = RetentionPolicy.NONE;
   private volatile Optional<PolicyRefresh> policies = Optional.empty();
 
   // Initialized in sequence by start(), on the worker.
@@ -180,6 +183,14 @@ public final class StoreNode implements AutoCloseable {
    */
   public void followCatalog(TableCatalog tables) {
     catalog = Optional.of(tables);
+  }
+
+  /** Keeps the changes that a policy lists. Must be called before {@link #start}. */
+  public void retainChanges(RetentionPolicy policy) {
+    // A cluster with API V2 has no tables.
+    if (config.services().api() == ApiVersion.V1) {
+      retention = policy;
+    }
   }
 
   /**
@@ -273,7 +284,14 @@ public final class StoreNode implements AutoCloseable {
             config.gc(),
             environment,
             new GcWorker.Store(
-                regions.regions(), services.commands(), services.flow(), pd, addresses, client));
+                regions.regions(),
+                services.commands(),
+                services.flow(),
+                pd,
+                addresses,
+                client,
+                storage.data(),
+                retention));
     List<RpcService> bound = new ArrayList<>(services.services());
     imports =
         new ImportServices(

@@ -3,8 +3,11 @@ package io.arrowraft.server.txn;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.server.region.QueryKind;
 import io.arrowraft.server.region.RegionSnapshot;
+import io.arrowraft.server.region.SafePointPassedException;
+import io.arrowraft.server.state.Retentions;
 import io.arrowraft.storage.mvcc.ChangeScan;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.mvcc.MvccChange;
@@ -61,14 +64,10 @@ public final class ChangeReads {
       long bytesMax,
       Function<KeyRange, Optional<SortedSet<Bytes>>> changedKeys) {
     ChangeScan.ChangeFilter wanted = request.wanted();
+
+    KeyRange range = rangeOf(snapshot, request);
     // Reading the full state at a timestamp does not depend on older, possibly collected versions.
-    snapshot.requireReadable(isWholeState(wanted) ? wanted.upTo() : wanted.after());
-    RegionBounds bounds = RegionBounds.of(snapshot.region());
-    if (!request.start().isEmpty()) {
-      bounds.requireContains(Memcomparable.encode(request.start()));
-    }
-    KeyRange range =
-        Memcomparable.encode(new KeyRange(request.start(), request.end())).within(bounds.range());
+    requireRetained(snapshot, range, isWholeState(wanted) ? wanted.upTo() : wanted.after());
     ChangeScan.Page page =
         ChangeScan.run(
             snapshot.data(),
@@ -90,6 +89,27 @@ public final class ChangeReads {
     }
     snapshot.load().onRead(QueryKind.SCAN, page.changes().size(), page.statistics().valueBytes());
     return new Result(List.of(), page.changes(), page.nextPage());
+  }
+
+  /** Returns the encoded keys of a request within the region, which must contain its start. */
+  public static KeyRange rangeOf(RegionSnapshot snapshot, Request request) {
+    RegionBounds bounds = RegionBounds.of(snapshot.region());
+    if (!request.start().isEmpty()) {
+      bounds.requireContains(Memcomparable.encode(request.start()));
+    }
+    return Memcomparable.encode(new KeyRange(request.start(), request.end()))
+        .within(bounds.range());
+  }
+
+  private static void requireRetained(RegionSnapshot snapshot, KeyRange range, long oldest) {
+    if (Timestamps.isAfter(snapshot.safePoint(), oldest)) {
+      long since =
+          Retentions.since(Retentions.stored(snapshot.data(), snapshot.region()), range)
+              .orElse(snapshot.safePoint());
+      if (Timestamps.isAfter(since, oldest)) {
+        throw new SafePointPassedException("The read at", oldest, since);
+      }
+    }
   }
 
   private static boolean isWholeState(ChangeScan.ChangeFilter wanted) {

@@ -12,6 +12,7 @@ import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.raft.core.Entry;
 import io.arrowraft.raft.core.Membership;
 import io.arrowraft.runtime.FaultHandler;
+import io.arrowraft.server.changes.IndexedCommits;
 import io.arrowraft.server.consistency.RegionHasher;
 import io.arrowraft.server.merge.MergeApply;
 import io.arrowraft.server.merge.MergeSource;
@@ -155,7 +156,11 @@ class MutatedCommandsTest {
               .setRegion(merge.getSource())
               .setMerge(MergeState.newBuilder().setCommit(merge.getCommit()))
               .build();
-      return new MergeSource(state, carried.get(carried.size() - 1).index(), RegionSizeStats.ZERO);
+      return new MergeSource(
+          state,
+          carried.get(carried.size() - 1).index(),
+          RegionSizeStats.ZERO,
+          IndexedCommits.none(0));
     }
 
     long hash() {

@@ -39,7 +39,7 @@ class StoreChangesTest {
   }
 
   @Test
-  void servesConsecutiveChangeScansAfterFirstFromRecentChangesIndex() {
+  void servesChangeQueriesFromCommitIndex() {
     CompletableFuture<Region> led = new CompletableFuture<>();
     store.node.observe(
         event -> {
@@ -81,6 +81,6 @@ class StoreChangesTest {
     }
     assertThat(
             store.meters.counter("arrowraft_store_change_pages_total", "source", "index").count())
-        .isEqualTo(19);
+        .isEqualTo(20);
   }
 }

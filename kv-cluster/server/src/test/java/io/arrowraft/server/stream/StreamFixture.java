@@ -29,6 +29,7 @@ import io.arrowraft.storage.engine.CorruptDataException;
 import io.arrowraft.storage.engine.SortedFiles;
 import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.memory.MemoryEngine;
+import io.arrowraft.storage.mvcc.MvccKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -179,6 +180,11 @@ public final class StreamFixture implements LogStore {
             .setEpoch(epoch(1))
             .setFirstKey(unversioned(records.get(0)))
             .setLastKey(unversioned(records.get(records.size() - 1)))
+            .setLaterCommitTimestamp(
+                records.stream()
+                    .mapToLong(record -> MvccKeys.timestamp(record.key()))
+                    .max()
+                    .orElseThrow())
             .build();
     WriteBatch batch = new WriteBatch();
     RegionRecords.putStagedFile(batch, file);

@@ -17,7 +17,9 @@ public enum ColumnFamily {
   /** Raw data written to the column family that clients call "lock". Unrelated to transactions. */
   RAW_LOCK("raw-lock"),
   /** Raw data written to the column family that clients call "write". Unrelated to transactions. */
-  RAW_WRITE("raw-write");
+  RAW_WRITE("raw-write"),
+  /** The keys of recent commit records, ordered by table and time. Not replicated. */
+  COMMITS("commits");
 
   private final String familyName;
 
@@ -37,7 +39,7 @@ public enum ColumnFamily {
 
   /** Returns the column families of a store's data engine. */
   public static List<ColumnFamily> dataFamilies() {
-    return List.of(DEFAULT, LOCK, WRITE, RAW, RAFT, RAW_LOCK, RAW_WRITE);
+    return List.of(DEFAULT, LOCK, WRITE, RAW, RAFT, RAW_LOCK, RAW_WRITE, COMMITS);
   }
 
   /** Returns the column families of a store's log engine. Every engine has {@link #DEFAULT}. */

@@ -135,7 +135,7 @@ public final class ChangeScan {
       ChangeFilter filter,
       Optional<Position> from,
       Limits limits) {
-    if (range.isEmpty()) {
+    if (range.isEmpty() || keys.filter(SortedSet::isEmpty).isPresent()) {
       return new Page(List.of(), Optional.empty(), ScanStatistics.NONE);
     }
     IterateOptions options =

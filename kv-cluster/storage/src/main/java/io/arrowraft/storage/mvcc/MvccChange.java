@@ -33,7 +33,7 @@ public record MvccChange(
   }
 
   /** Returns the approximate memory footprint in bytes. */
-  long byteSize() {
+  public long byteSize() {
     return FIXED_BYTES
         + key.length()
         + value.map(Bytes::length).orElse(0)

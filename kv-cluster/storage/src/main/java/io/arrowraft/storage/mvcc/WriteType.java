@@ -27,6 +27,11 @@ public enum WriteType {
     return this == PUT || this == DELETE;
   }
 
+  /** Returns whether a serialized write record is a PUT or a DELETE. */
+  public static boolean changesData(byte[] stored) {
+    return stored.length > 0 && (stored[0] == PUT.tag || stored[0] == DELETE.tag);
+  }
+
   /** Returns the type with this tag, or null. */
   static WriteType ofTag(int tag) {
     return switch (tag) {

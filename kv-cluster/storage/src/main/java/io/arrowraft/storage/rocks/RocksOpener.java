@@ -51,7 +51,7 @@ final class RocksOpener {
         highWater.requireReachedBy(recoverableSequence(directory, configuration));
       }
     }
-    if (!hasChunkFamily(directory)) {
+    if (!hasFamily(directory, CHUNK_FAMILY)) {
       return RocksDB.open(
           configuration.database(), directory.toString(), configuration.descriptors(), handles);
     }
@@ -99,11 +99,11 @@ final class RocksOpener {
     return WalAudit.logs(directory).isEmpty();
   }
 
-  private static boolean hasChunkFamily(Path directory) throws RocksDBException {
+  private static boolean hasFamily(Path directory, byte[] family) throws RocksDBException {
     try (Options options = new Options()) {
       return Files.exists(directory.resolve("CURRENT"))
           && RocksDB.listColumnFamilies(options, directory.toString()).stream()
-              .anyMatch(name -> Arrays.equals(name, CHUNK_FAMILY));
+              .anyMatch(name -> Arrays.equals(name, family));
     }
   }
 
@@ -116,8 +116,16 @@ final class RocksOpener {
 
   private static long recoverableSequence(Path directory, RocksConfiguration configuration)
       throws RocksDBException {
+    // A read-only instance cannot create the families that an earlier release did not have.
+    List<ColumnFamilyDescriptor> existing = new ArrayList<>();
+    for (ColumnFamilyDescriptor family : configuration.descriptors()) {
+      if (existing.isEmpty() || hasFamily(directory, family.getName())) {
+        existing.add(family);
+      }
+    }
     List<ColumnFamilyHandle> handles = new ArrayList<>();
-    try (RocksDB db = openReadOnly(directory, configuration, handles)) {
+    try (RocksDB db =
+        RocksDB.openReadOnly(configuration.database(), directory.toString(), existing, handles)) {
       handles.forEach(ColumnFamilyHandle::close);
       return db.getLatestSequenceNumber();
     }

@@ -1,5 +1,6 @@
 package io.arrowraft.table.change;
 
+import io.arrowraft.table.ChangeRetention;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnProperties;
@@ -90,6 +91,7 @@ final class SchemaEditor {
       editField(field);
     } else if (edit instanceof SchemaEdit.Property property) {
       PropertyNames.requireExactCase(property.name(), PropertyNames.INTERPRETED);
+      property.value().ifPresent(value -> ChangeRetention.check(Map.of(property.name(), value)));
       if (property.name().equals(ColumnarPolicy.PROPERTY)) {
         List<String> names = columns.stream().map(Column::name).toList();
         property.value().ifPresent(value -> ColumnarPolicy.check(value, names));

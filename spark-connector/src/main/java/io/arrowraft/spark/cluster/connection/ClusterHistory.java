@@ -3,6 +3,7 @@ package io.arrowraft.spark.cluster.connection;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.changelog.reader.ChangeSource;
+import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,9 @@ public interface ClusterHistory {
   /** Finds a table by its id at a timestamp. Scans the catalog. */
   Optional<TableSchema> tableWithId(long tableId, long timestamp);
 
+  /** Finds a table by its name at a timestamp, also below the GC safe point if it is retained. */
+  Optional<TableSchema> tableAt(TableName name, long timestamp);
+
   /** Returns a stream's commit marker for a table as of a timestamp. */
   Optional<Bytes> streamMarker(long tableId, String stream, long timestamp);
 
@@ -38,6 +42,9 @@ public interface ClusterHistory {
    * since {@code after} by an unsafe recovery or another client's import or range deletion.
    */
   boolean hasChanges(KeyRange range, long after, long upTo);
+
+  /** Returns whether the commits of a key range in {@code (after, upTo]} fit in one page. */
+  boolean hasFewChanges(KeyRange range, long after, long upTo);
 
   /**
    * Waits for the imports into a key range that began before a timestamp. Their rows arrive after

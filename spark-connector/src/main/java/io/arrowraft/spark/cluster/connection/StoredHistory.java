@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /** A {@link ClusterHistory} that reads the MVCC versions in the stores. */
 public record StoredHistory(ClusterLocation location) implements ClusterHistory {
   private static final long IMPORT_POLL_MILLIS = 200;
+  private static final KeyRange SCHEMAS = KeyRange.prefix(MetaKeys.tables().toByteArray());
 
   private AsyncClient client() {
     return SharedClients.instance().to(location).client();
@@ -44,22 +45,29 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
 
   @Override
   public List<CatalogChange> catalogChanges(long after, long upTo) {
-    return catalog(after, upTo, ChangeTask.Kind.CHANGES)
+    return catalog(SCHEMAS, after, upTo, ChangeTask.Kind.CHANGES)
         .sorted(Comparator.comparingLong(CatalogChange::commit))
         .toList();
   }
 
   @Override
   public Optional<TableSchema> tableWithId(long tableId, long timestamp) {
-    return catalog(0, timestamp, ChangeTask.Kind.STATE)
+    return catalog(SCHEMAS, 0, timestamp, ChangeTask.Kind.STATE)
         .flatMap(change -> change.after().stream())
         .filter(table -> table.tableId() == tableId)
         .findFirst();
   }
 
-  private Stream<CatalogChange> catalog(long after, long upTo, ChangeTask.Kind kind) {
-    List<KeyRange> schemas = List.of(KeyRange.prefix(MetaKeys.tables().toByteArray()));
-    Pages pages = new Pages(client(), ChangeTask.of(schemas, after, upTo, kind));
+  @Override
+  public Optional<TableSchema> tableAt(TableName name, long timestamp) {
+    return catalog(KeyRange.point(MetaKeys.table(name)), 0, timestamp, ChangeTask.Kind.STATE)
+        .flatMap(change -> change.after().stream())
+        .findFirst();
+  }
+
+  private Stream<CatalogChange> catalog(
+      KeyRange schemas, long after, long upTo, ChangeTask.Kind kind) {
+    Pages pages = new Pages(client(), ChangeTask.of(List.of(schemas), after, upTo, kind));
     return Stream.iterate(pages.next(), Optional::isPresent, page -> pages.next())
         .flatMap(page -> page.orElseThrow().stream())
         .map(
@@ -101,6 +109,14 @@ public record StoredHistory(ClusterLocation location) implements ClusterHistory 
           }
           return lastRecovery(client(), range) > after || isRewritten(client(), range, after);
         });
+  }
+
+  @Override
+  public boolean hasFewChanges(KeyRange range, long after, long upTo) {
+    ChangeRange all =
+        ChangeRange.of(range.start(), range.end(), new Timestamp(after), new Timestamp(upTo));
+    return ClusterFailures.translated(
+        () -> client().await(client().transactions().changes(all)).rest().isEmpty());
   }
 
   @Override

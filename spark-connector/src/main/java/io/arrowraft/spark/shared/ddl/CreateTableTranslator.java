@@ -54,7 +54,7 @@ public final class CreateTableTranslator {
     List<KeyConstraint> constraints =
         all.stream().filter(each -> !StoredConstraint.covers(each)).map(KeyConstraint::of).toList();
     Map<String, String> storedProperties = storedProperties(properties);
-    TableProperties.checkColumnar(properties, Stream.of(declared).map(Column::name).toList());
+    TableProperties.checkPolicies(properties, Stream.of(declared).map(Column::name).toList());
     Optional<KeyConstraint> primary =
         constraints.stream().filter(KeyConstraint::primary).findFirst();
     primary

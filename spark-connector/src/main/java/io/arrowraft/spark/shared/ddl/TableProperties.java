@@ -4,6 +4,7 @@ import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.table.AutoId;
+import io.arrowraft.table.ChangeRetention;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnarPolicy;
 import io.arrowraft.table.IndexSchema;
@@ -207,8 +208,9 @@ public final class TableProperties {
     }
   }
 
-  static void checkColumnar(Map<String, String> properties, List<String> columns) {
+  static void checkPolicies(Map<String, String> properties, List<String> columns) {
     try {
+      ChangeRetention.check(properties);
       ColumnarPolicy.check(properties.getOrDefault(ColumnarPolicy.PROPERTY, "auto"), columns);
     } catch (SchemaException rejected) {
       throw invalid(rejected.getMessage());

@@ -1,6 +1,7 @@
 package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.catalog.AsyncClient;
@@ -20,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.streaming.StreamingQuery;
+import org.apache.spark.sql.streaming.Trigger;
 import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,47 @@ class SparkGarbageCollectionIT extends JavaDataFrameSuiteBase {
 
       assertThat(rows.collectAsList()).hasSize(OldRows.COUNT).isEqualTo(before);
       assertThat(rows.filter("version = 2").count()).isEqualTo(OldRows.COUNT);
+      cluster.check();
+    }
+  }
+
+  @Test
+  void retainedChangesOutliveGcLifetime() throws Exception {
+    try (EmbeddedCluster cluster =
+            EmbeddedCluster.start(
+                EmbeddedOptions.defaults(directory.resolve("cluster"))
+                    .withStores(1)
+                    .withSetting("gc.poll-interval", "100ms"));
+        AsyncClient client = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
+      spark().conf().set("spark.sql.catalog.kept", "io.arrowraft.spark.TikvCatalog");
+      spark().conf().set("spark.sql.catalog.kept.pd.addresses", cluster.pdAddress());
+      TableHandle table = OldRows.load(client);
+      String name = "kept." + OldRows.TABLE;
+      String setRetention =
+          "ALTER TABLE " + name + " SET TBLPROPERTIES ('changes.retention' = '%s')";
+      assertThatThrownBy(() -> spark().sql(setRetention.formatted("soon")))
+          .hasMessageContaining("must be a duration");
+      spark().sql(setRetention.formatted("1 day"));
+      Timestamp start = client.await(client.timestamp());
+      OldRows.overwrite(cluster, client, table);
+      spark().sql("ALTER TABLE " + name + " ADD COLUMN note STRING");
+      OldRows.awaitCollected(client, client.await(client.timestamp()));
+
+      Dataset<Row> changes = spark().read().option("startingVersion", start.value()).changes(name);
+      assertThat(changes.filter("version = 1").count()).isEqualTo(OldRows.COUNT);
+      StreamingQuery stream =
+          spark()
+              .readStream()
+              .option("startingVersion", start.value())
+              .changes(name)
+              .writeStream()
+              .format("memory")
+              .queryName("retained")
+              .option("checkpointLocation", directory.resolve("checkpoint").toString())
+              .trigger(Trigger.AvailableNow())
+              .start();
+      assertThat(stream.awaitTermination(TimeUnit.SECONDS.toMillis(SECONDS_MAX))).isTrue();
+      assertThat(spark().table("retained").count()).isEqualTo(2 * OldRows.COUNT);
       cluster.check();
     }
   }

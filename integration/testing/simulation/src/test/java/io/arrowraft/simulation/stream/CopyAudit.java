@@ -1,11 +1,12 @@
 package io.arrowraft.simulation.stream;
 
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.server.changes.RecentChanges;
+import io.arrowraft.server.changes.CommitIndex;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.txn.RegionBounds;
 import io.arrowraft.storage.mvcc.ChangeScan;
 import io.arrowraft.storage.mvcc.MvccChange;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,13 +36,12 @@ final class CopyAudit {
   }
 
   /**
-   * Compares the changes that the recent-changes index returns for a timestamp interval with those
-   * of a full scan. Returns a description of the difference, or empty if they match.
+   * Compares the changes that the commit index returns for a timestamp interval with those of a
+   * full scan. Returns a description of the difference, or empty if they match.
    */
-  static Optional<String> differenceOfChanges(
-      RecentChanges index, RegionSnapshot view, long after, long upTo) {
+  static Optional<String> differenceOfChanges(RegionSnapshot view, long after, long upTo) {
     ChangeScan.ChangeFilter wanted = new ChangeScan.ChangeFilter(after, upTo, true, false);
-    return index
+    return new CommitIndex(new SimpleMeterRegistry())
         .changedKeys(view, RegionBounds.of(view.region()).range(), wanted)
         .map(keys -> scan(view, Optional.of(keys), wanted))
         .filter(found -> !found.equals(scan(view, Optional.empty(), wanted)))

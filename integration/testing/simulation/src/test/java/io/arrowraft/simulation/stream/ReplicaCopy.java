@@ -5,7 +5,6 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.RegionPhase;
-import io.arrowraft.server.changes.RecentChanges;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.stream.ChangeStream;
@@ -35,7 +34,7 @@ final class ReplicaCopy {
   private long index;
   private RowCopy rows;
   private long resolvedTs;
-  private long queryStartTs;
+  private long queriedUpTo;
   private boolean ended;
 
   /**
@@ -167,14 +166,12 @@ final class ReplicaCopy {
           CopyAudit.differenceOfRows(rows, view, timestamp).ifPresent(this::violation);
         }
       }
-      // Advance the query's start timestamp each time, because otherwise the store builds no
-      // recent-changes index. Advance it minimally, so that the query covers any change that the
-      // index might be missing.
-      queryStartTs = Math.max(safePoint, queryStartTs + 1);
-      if (phase == RegionPhase.NORMAL && queryStartTs < resolvedTs) {
-        RecentChanges recent = consumer.store().services().recentChanges();
-        CopyAudit.differenceOfChanges(recent, view, queryStartTs, resolvedTs)
-            .ifPresent(this::violation);
+      if (phase == RegionPhase.NORMAL && safePoint < resolvedTs) {
+        // The first query is the longest, and the second one can use the index after an import.
+        for (long after : List.of(safePoint + 1, Math.max(safePoint, queriedUpTo))) {
+          CopyAudit.differenceOfChanges(view, after, resolvedTs).ifPresent(this::violation);
+        }
+        queriedUpTo = resolvedTs;
       }
       uncompared.clear();
     }
