@@ -49,6 +49,7 @@
     <module>integration/sql/engine</module>
     <module>integration/sql/mysql</module>
     <module>integration/sql/flight</module>
+    <module>integration/sql/replicate</module>
     <module>integration/cli</module>
     <module>integration/examples</module>
     <module>integration/testing/e2e</module>
@@ -86,6 +87,8 @@
     <re2j.version>1.8</re2j.version>
     <caffeine.version>3.2.4</caffeine.version>
     <flight-sql.version>18.3.0</flight-sql.version>
+    <mariadb-client.version>3.5.6</mariadb-client.version>
+    <mvstore.version>2.4.240</mvstore.version>
     <jline.version>4.6.0</jline.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <!-- Spark's version, because the command line tool has both on one class path. -->
@@ -102,6 +105,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <rheakv.version>1.3.15</rheakv.version>
     <duckdb.version>1.5.6.0</duckdb.version>
+    <binlog-connector.version>0.41.0</binlog-connector.version>
     <mysql-connector.version>9.7.0</mysql-connector.version>
     <flyway.version>13.13.0</flyway.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
@@ -175,12 +179,15 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-mysql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-flight</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-replicate</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-cli</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
+      <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb-client.version}</version></dependency>
+      <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${mvstore.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-core</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId><version>${arrow.version}</version></dependency>
@@ -224,6 +231,7 @@
       <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql</artifactId><version>${flight-sql.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>${mysql-connector.version}</version></dependency>
+      <dependency><groupId>io.debezium</groupId><artifactId>mysql-binlog-connector-java</artifactId><version>${binlog-connector.version}</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-mysql</artifactId><version>${flyway.version}</version></dependency>
       <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
       <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId><version>${tpch.version}</version></dependency>

@@ -103,6 +103,7 @@ nav:
       - Encrypt data at rest: operations/encryption.md
       - Enforce grants: operations/grants.md
       - Audit log: operations/audit-log.md
+      - Replicate from MySQL: operations/replicate.md
       - Back up and restore: operations/backup.md
       - Point-in-time restore: operations/point-in-time-restore.md
       - Use the dashboard: operations/dashboard.md

@@ -158,8 +158,8 @@ launch() {
   # Short-lived commands exit before they could benefit from the C2 compiler.
   quick='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
   is_long "$@" && quick=''
-  # Both commands can be resumed, so it is safe to exit as soon as any thread runs out of memory.
-  case "$*" in backup* | restore*) quick=-XX:+ExitOnOutOfMemoryError ;; esac
+  # These commands can be resumed, so it is safe to exit as soon as any thread runs out of memory.
+  case "$*" in replicate\ status* | replicate\ promote*) ;; backup* | restore* | replicate*) quick=-XX:+ExitOnOutOfMemoryError ;; esac
   size_server "$@"
   terminal=false
   [ -t 2 ] && terminal=true

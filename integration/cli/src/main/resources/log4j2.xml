@@ -16,6 +16,7 @@
     <Logger name="org.apache.spark" level="error"/>
     <Logger name="org.apache.hadoop" level="error"/>
     <Logger name="org.sparkproject" level="error"/>
+    <Logger name="org.mariadb" level="error"/>
     <Root level="${sys:arrowraft.log.level:-warn}">
       <AppenderRef ref="terminal"/>
     </Root>

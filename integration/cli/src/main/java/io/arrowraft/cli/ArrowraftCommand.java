@@ -7,6 +7,7 @@ import io.arrowraft.cli.config.ConfigCommand;
 import io.arrowraft.cli.ctl.CtlCommand;
 import io.arrowraft.cli.process.FatalExit;
 import io.arrowraft.cli.recover.RecoverCommand;
+import io.arrowraft.cli.replicate.ReplicateCommand;
 import io.arrowraft.cli.sql.SqlShellCommand;
 import io.arrowraft.cli.sqlserver.SqlServerCommand;
 import io.arrowraft.cli.store.StoreCommand;
@@ -44,6 +45,7 @@ public final class ArrowraftCommand {
           ConfigCommand.class,
           ImportCommand.class,
           ExportCommand.class,
+          ReplicateCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
           RecoverCommand.class,

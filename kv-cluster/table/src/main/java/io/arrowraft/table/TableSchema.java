@@ -41,6 +41,12 @@ public record TableSchema(
   /** The property that holds the table's human-readable description. */
   public static final String COMMENT = "comment";
 
+  /**
+   * The property that marks a replica of a MySQL table. Its value is the table's id, so that a
+   * table which inherits the property is not a replica.
+   */
+  public static final String REPLICA = "replica-table-id";
+
   public TableSchema {
     if (tableId < 1) {
       throw new SchemaException("A table ID must be at least 1, but is " + tableId + ".");
@@ -98,6 +104,12 @@ public record TableSchema(
         SchemaEvolutionState.none(columns, indexes),
         Map.of(),
         List.of());
+  }
+
+  /** Returns whether only the process that replicates this table may change it. */
+  public boolean isReplica() {
+    String marked = properties.get(REPLICA);
+    return marked != null && marked.equals(Long.toString(tableId));
   }
 
   public String namespace() {

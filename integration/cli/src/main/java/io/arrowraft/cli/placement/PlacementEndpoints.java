@@ -56,6 +56,10 @@ public final class PlacementEndpoints {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
+  public List<String> addresses() {
+    return addresses;
+  }
+
   public ClientTlsOptions tls() {
     return tls;
   }

@@ -347,7 +347,7 @@ class DependencyRulesIT {
             "keys",
             "rpc",
             "proto");
-    List.of("sql-engine", "sql-mysql", "sql-flight")
+    List.of("sql-engine", "sql-mysql", "sql-flight", "sql-replicate")
         .forEach(module -> check(module, allowed, ROCKS));
   }
 
@@ -523,6 +523,7 @@ class DependencyRulesIT {
     modules.put("sql-engine", "io.arrowraft.sql");
     modules.put("sql-mysql", "io.arrowraft.sql.mysql");
     modules.put("sql-flight", "io.arrowraft.sql.flight");
+    modules.put("sql-replicate", "io.arrowraft.sql.replicate");
     modules.put("embedded", "io.arrowraft.embedded");
     modules.put("dashboard", "io.arrowraft.dashboard");
     modules.put("tpch", "io.arrowraft.tpch");

@@ -76,6 +76,10 @@ public final class SqlEngine implements AutoCloseable {
     return context;
   }
 
+  public DdlCommands ddl() {
+    return ddl;
+  }
+
   public SqlAccounts accounts() {
     return accounts;
   }

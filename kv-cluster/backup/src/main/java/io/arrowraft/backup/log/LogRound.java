@@ -149,8 +149,8 @@ public final class LogRound {
       endedImports.add(
           ImportMarker.decode(new KeyValue(key, change.previous().orElseThrow())).range());
     }
-    // The progress reports of this process would otherwise leave no interval idle.
-    return !key.startsWith(MetaKeys.backupJobs());
+    // The progress reports of backups and replications would otherwise leave no interval idle.
+    return !key.startsWith(MetaKeys.backupJobs()) && !key.startsWith(MetaKeys.replications());
   }
 
   private static List<PartId> partsOf(Bytes key, Optional<Bytes> record) {

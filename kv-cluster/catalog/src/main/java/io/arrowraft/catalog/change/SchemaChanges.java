@@ -95,6 +95,7 @@ public final class SchemaChanges {
                     .active(transaction)
                     .thenApply(
                         active -> {
+                          SchemaRecords.requireWritable(schema);
                           // Submissions for one table conflict, so their ids increase in commit
                           // order.
                           transaction.delete(MetaKeys.nameGuard(table));

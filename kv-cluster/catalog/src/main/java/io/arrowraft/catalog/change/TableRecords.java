@@ -15,6 +15,7 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.Transactions;
@@ -28,6 +29,7 @@ import io.arrowraft.table.error.SchemaException;
 import io.arrowraft.table.evaluation.RowRules;
 import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +53,8 @@ import java.util.stream.Stream;
  *   <li>Unless foreign keys are not checked, the parent exists, and a new table with rows violates
  *       no key. A job checks the rows of an existing table before it calls this class.
  *   <li>The keys of a table id or an index that is no longer in use have a delete-range task.
+ *   <li>Only a writer from {@link #includingReplicas} changes a replica, or refers to one in a
+ *       foreign key.
  * </ol>
  *
  * <p>Thread-safe.
@@ -83,17 +87,23 @@ public final class TableRecords {
   private final DroppedNames dropped;
   private final DeleteRangeTasks reclaims;
   private final BackReferences references;
+  private final FenceWait fence;
   private final boolean checksForeignKeys;
+  private final boolean changesReplicas;
 
   public TableRecords(Transactions transactions, SchemaLeases leases, DeleteRangeTasks reclaims) {
     this.transactions = transactions;
     this.dropped = new DroppedNames(transactions, leases);
     this.reclaims = reclaims;
-    this.references = new BackReferences(transactions, new FenceWait(transactions, leases));
+    this.fence = new FenceWait(transactions, leases);
+    this.references = new BackReferences(transactions, fence);
     this.checksForeignKeys = true;
+    this.changesReplicas = false;
   }
 
-  private TableRecords(TableRecords shared, boolean checksForeignKeys) {
+  private TableRecords(TableRecords shared, boolean checksForeignKeys, boolean changesReplicas) {
+    this.fence = shared.fence;
+    this.changesReplicas = changesReplicas;
     this.transactions = shared.transactions;
     this.dropped = shared.dropped;
     this.reclaims = shared.reclaims;
@@ -103,7 +113,22 @@ public final class TableRecords {
 
   /** Returns a writer that acts like MySQL with the given value of {@code foreign_key_checks}. */
   public TableRecords checkingForeignKeys(boolean checks) {
-    return new TableRecords(this, checks);
+    return new TableRecords(this, checks, changesReplicas);
+  }
+
+  /** Returns a writer that may also change replicas. It does not check foreign keys. */
+  public TableRecords includingReplicas() {
+    return new TableRecords(this, false, true);
+  }
+
+  /** Waits until no client uses the schemas that tables had before a timestamp. */
+  public CompletableFuture<Void> awaitLeases(Collection<Long> tableIds, Timestamp changed) {
+    return fence.await(tableIds, changed);
+  }
+
+  /** Schedules the deletion of a table that has no name. See {@code TableStage#keep}. */
+  public CompletableFuture<Void> discard(OptimisticTransaction transaction, TableSchema unnamed) {
+    return reclaim(transaction, Change.drop(unnamed));
   }
 
   boolean checksForeignKeys() {
@@ -180,6 +205,15 @@ public final class TableRecords {
 
   private CompletableFuture<Void> writeRecord(
       OptimisticTransaction transaction, Change change, NameMatching matching) {
+    Optional<TableSchema> replica =
+        change
+            .before()
+            .filter(TableSchema::isReplica)
+            .or(() -> change.after().filter(TableSchema::isReplica));
+    if (replica.isPresent() && !changesReplicas) {
+      return CompletableFuture.failedFuture(
+          SchemaChangeException.of(SchemaRecords.readOnly(replica.get())));
+    }
     CompletableFuture<Void> named = CompletableFuture.completedFuture(null);
     if (!change.keepsName() && change.after().isPresent()) {
       TableName name = change.after().get().tableName();
@@ -278,6 +312,12 @@ public final class TableRecords {
             all -> {
               for (Relationship each : all) {
                 ForeignKey key = each.key();
+                if (!changesReplicas && each.parent().filter(TableSchema::isReplica).isPresent()) {
+                  throw SchemaChangeException.of(
+                      Kind.INVALID_FOREIGN_KEY,
+                      "Foreign key %s cannot be enforced, because table %s is a replica, whose rows can be deleted at any time. Omit the key."
+                          .formatted(key.name(), key.parent()));
+                }
                 if (each.link().isEmpty()
                     && checksForeignKeys
                     && !formerParents.contains(key.parent())) {

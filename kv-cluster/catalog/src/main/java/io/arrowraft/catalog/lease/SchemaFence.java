@@ -1,6 +1,7 @@
 package io.arrowraft.catalog.lease;
 
 import io.arrowraft.catalog.record.BackReference;
+import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.TransactionAbortedException;
@@ -108,6 +109,7 @@ public final class SchemaFence implements CommitFence {
    *     changed
    */
   public <T> CompletableFuture<T> writing(TableSchema schema, Supplier<CompletableFuture<T>> work) {
+    SchemaRecords.requireWritable(schema);
     if (schema.state() != SchemaState.PUBLIC) {
       cache.foundClosed();
       throw new TransactionAbortedException(

@@ -121,6 +121,20 @@ public final class MetaKeys {
     return new String(points, 0, points.length);
   }
 
+  /** Returns the key of the state of the replication from MySQL into a namespace. */
+  public static Bytes replication(String namespace) {
+    return Bytes.ofUtf8(ROOT + "replication/" + namespace);
+  }
+
+  public static Bytes replications() {
+    return replication("");
+  }
+
+  /** Returns the key of the state of one table of a replication. */
+  public static Bytes replicatedTable(String namespace, String table) {
+    return Bytes.ofUtf8(ROOT + "replicated-table/" + namespace + "/" + table);
+  }
+
   /** Returns the key of a {@link BackReference}. */
   public static Bytes backReference(TableName parent, TableName child) {
     return Bytes.ofUtf8(text(backReferences(parent)) + child);

@@ -29,6 +29,19 @@ public final class SchemaRecords {
     return find(reader, name).thenApply(found -> found.orElseThrow(() -> unknown(name)));
   }
 
+  /** Fails with {@link ErrorCode#PERMISSION_DENIED} if a table is a replica. */
+  public static void requireWritable(TableSchema table) {
+    if (table.isReplica()) {
+      throw new InvalidRequestException(ErrorCode.PERMISSION_DENIED, readOnly(table));
+    }
+  }
+
+  /** Returns the reason why a replica cannot be changed. */
+  public static String readOnly(TableSchema replica) {
+    return "Table %s is a read-only replica of a MySQL table. Change it in the source, or end the replication with `arrowraft replicate promote`."
+        .formatted(replica.tableName());
+  }
+
   public static Bytes encode(TableSchema schema) {
     return CatalogRecords.encode(TableSchemaCodec.toProto(schema));
   }

@@ -58,7 +58,7 @@ public final class CounterRepair {
   }
 
   public CounterRepair(Transactions transactions, TableRecords records, Waiter waiter) {
-    this.records = records;
+    this.records = records.includingReplicas();
     this.transactions = transactions;
     this.waiter = waiter;
   }

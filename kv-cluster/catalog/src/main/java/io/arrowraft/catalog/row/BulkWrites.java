@@ -1,5 +1,6 @@
 package io.arrowraft.catalog.row;
 
+import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -57,6 +58,7 @@ public final class BulkWrites {
   public CompletableFuture<Long> importRows(
       Iterator<Row> rows, ImportOptions options, LongConsumer progress) {
     TableView view = table.newest();
+    SchemaRecords.requireWritable(view.schema());
     KeyRange range = KeyRange.prefix(TableKeys.tablePrefix(view.schema().tableId()));
     if (options.resumed() && view.hasHiddenRowId()) {
       return CompletableFuture.failedFuture(

@@ -2,6 +2,7 @@ package io.arrowraft.catalog.row;
 
 import io.arrowraft.catalog.lease.SchemaCache;
 import io.arrowraft.catalog.lease.SchemaLeases;
+import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.kv.bulk.Imports;
@@ -110,13 +111,15 @@ public final class OpenTables {
     return rowIds.computeIfAbsent(tableId, id -> new RowIds(transactions, id));
   }
 
+  /** Fails for a replica, because the source may later use the ids that a client has reserved. */
   RowIds rowIdsOf(TableSchema table) {
+    SchemaRecords.requireWritable(table);
     return rowIdsOf(table.tableId()).forVersion(table);
   }
 
   /** See {@link RowIds#peek}. */
   public CompletableFuture<Long> nextNumber(TableSchema table) {
-    return rowIdsOf(table).peek();
+    return rowIdsOf(table.tableId()).forVersion(table).peek();
   }
 
   synchronized SchemaCache cacheOf(TableName name) {

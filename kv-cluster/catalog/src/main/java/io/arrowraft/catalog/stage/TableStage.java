@@ -259,6 +259,16 @@ public final class TableStage {
         .thenAccept(TableStage::requireAccepted);
   }
 
+  /**
+   * Keeps the rows without giving them a name, if a transaction commits. The caller must record the
+   * schema in that transaction, and later publish or discard it through {@code TableRecords}.
+   */
+  public CompletableFuture<Void> keep(OptimisticTransaction transaction) {
+    requireSealed();
+    return DeleteRangeTasks.withdraw(transaction, reclaim)
+        .thenAccept(intact -> ifIntact(intact, schema));
+  }
+
   private static void requireAccepted(Optional<String> rejection) {
     if (rejection.isPresent()) {
       throw new TransactionAbortedException(ErrorCode.SCHEMA_CHANGED, rejection.get());

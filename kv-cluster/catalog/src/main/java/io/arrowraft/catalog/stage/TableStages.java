@@ -5,6 +5,7 @@ import io.arrowraft.catalog.change.TableRecords;
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.catalog.reclaim.DeleteRangeTasks;
 import io.arrowraft.catalog.record.DelegatedCalls;
+import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.catalog.row.OpenTables;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
@@ -61,6 +62,7 @@ public final class TableStages {
    * continues the table's row id sequence.
    */
   public CompletableFuture<TableStage> stageLike(TableSchema table) {
+    SchemaRecords.requireWritable(table);
     return stage(
         table.tableName(), id -> SchemaStep.truncated(table, id), OptionalLong.of(table.tableId()));
   }

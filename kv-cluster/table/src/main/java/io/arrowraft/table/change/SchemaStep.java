@@ -265,7 +265,8 @@ public final class SchemaStep {
   /**
    * Returns the schema as readers see it, without changes in progress, under another ID and name.
    * Allocated column IDs stay reserved, because rows may still hold values for them. Like {@code
-   * CREATE TABLE LIKE}, a copy under another name has no enforced foreign keys.
+   * CREATE TABLE LIKE}, a copy under another name has no enforced foreign keys. No copy is a
+   * replica.
    */
   public static TableSchema settled(TableSchema schema, long tableId, TableName name) {
     SchemaDraft draft = new SchemaDraft(schema).withoutHidden();
@@ -274,6 +275,7 @@ public final class SchemaStep {
     draft.version = schema.schemaVersion();
     draft.state = SchemaState.PUBLIC;
     draft.formerlyNullable.clear();
+    draft.properties.remove(TableSchema.REPLICA);
     if (!name.equals(schema.tableName())) {
       draft.constraints.removeAll(schema.enforcedKeys());
     }

@@ -11,6 +11,8 @@ import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,20 @@ public final class DdlCommands {
           "A DDL statement cannot have placeholders. Use literals.");
     }
     return Optional.of(command(statement(text), text.cursor().at("CREATE", "TEMPORARY")));
+  }
+
+  /**
+   * Computes the effect of MySQL's {@code CREATE TABLE}, {@code ALTER TABLE}, {@code CREATE INDEX}
+   * or {@code DROP INDEX} on a table that is not in the catalog. It changes nothing.
+   *
+   * @param name replaces the table's name in the statement. A new name is ignored
+   * @param before empty for {@code CREATE TABLE}
+   */
+  public DdlEffect effectOf(
+      SqlText text, TableName name, Optional<TableSchema> before, StatementContext context) {
+    DetachedExecutor schemas = new DetachedExecutor(context, planner, queries, name, before);
+    SessionlessSpark.withSettingsOf(context, () -> statement(text).run(schemas));
+    return schemas.effect();
   }
 
   private SqlCommand command(SchemaStatement statement, boolean writesRows) {

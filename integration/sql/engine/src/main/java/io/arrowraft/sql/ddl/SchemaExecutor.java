@@ -53,7 +53,7 @@ import org.apache.spark.sql.internal.SQLConf;
  * Runs the table operations of one statement, whichever syntax it has: resolves names and checks
  * privileges.
  */
-final class SchemaExecutor {
+sealed class SchemaExecutor permits DetachedExecutor {
   private final StatementContext context;
   private final SqlPlanner planner;
   private final QueryRouter queries;

@@ -33,11 +33,15 @@ public final class ReferenceServer {
 
   private final int port;
   private final String collation;
+  private final Path home;
+  private final List<String> server;
+  private volatile Process process;
 
   private ReferenceServer(List<String> installer, List<String> server, String collation)
       throws IOException, InterruptedException {
     this.collation = collation;
-    Path home =
+    this.server = server;
+    home =
         Files.createTempDirectory(
                 Files.createDirectories(Path.of("target", "clusters")), "reference")
             .toAbsolutePath();
@@ -50,7 +54,13 @@ public final class ReferenceServer {
       throw new IOException(
           "The server was not installed: " + Files.readString(home.resolve("log")));
     }
-    Process process =
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> process.destroyForcibly()));
+    restart();
+  }
+
+  /** Starts the server with its data, after {@link #kill}. */
+  public void restart() throws IOException, InterruptedException {
+    process =
         start(
             home,
             server,
@@ -62,7 +72,7 @@ public final class ReferenceServer {
             "--default-time-zone=+00:00",
             "--character-set-server=utf8mb4",
             "--collation-server=" + collation);
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!Files.readString(home.resolve("log")).contains("ready for connections")) {
       if (process.waitFor(50, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
@@ -139,6 +149,46 @@ public final class ReferenceServer {
       assumeTrue(false, notice);
     }
     return found.orElseThrow(() -> new AssertionError(name + " is not installed"));
+  }
+
+  /** Starts a MySQL server with a binlog, which no other test uses. */
+  public static ReferenceServer newMysql(String... options)
+      throws IOException, InterruptedException {
+    String server = mysqlProgram("mysqld");
+    return new ReferenceServer(
+        List.of(server, "--initialize-insecure"),
+        Stream.concat(Stream.of(server, "--mysqlx=0", "--performance-schema=0"), Stream.of(options))
+            .toList(),
+        "utf8mb4_0900_ai_ci");
+  }
+
+  /** Starts a MariaDB server with users and a binlog of rows, which no other test uses. */
+  public static ReferenceServer newMariaDb() throws IOException, InterruptedException {
+    return new ReferenceServer(
+        List.of(
+            program("mariadb-install-db").toString(),
+            "--skip-test-db",
+            "--auth-root-authentication-method=normal",
+            "--innodb-log-file-size=16M",
+            "--debug-no-sync"),
+        List.of(
+            program("mariadbd").toString(),
+            "--log-bin=binlog",
+            "--binlog-format=ROW",
+            "--innodb-log-file-size=16M",
+            "--debug-no-sync"),
+        "utf8mb4_general_ci");
+  }
+
+  /** Kills a server that no other test uses. */
+  public void kill() throws InterruptedException {
+    if (!process.destroyForcibly().waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      throw new AssertionError("The server did not exit");
+    }
+  }
+
+  public Path dataDirectory() {
+    return home.resolve("data");
   }
 
   public int port() {

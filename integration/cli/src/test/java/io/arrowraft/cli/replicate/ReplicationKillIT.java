@@ -1,0 +1,342 @@
+package io.arrowraft.cli.replicate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.record.SchemaRecords;
+import io.arrowraft.catalog.row.RowQuery;
+import io.arrowraft.catalog.row.StoredRow;
+import io.arrowraft.cli.ArrowraftCommand;
+import io.arrowraft.cli.Commands;
+import io.arrowraft.client.error.LockConflictException;
+import io.arrowraft.client.error.RoutingException;
+import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.sql.replicate.source.SourceAddress;
+import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
+import io.arrowraft.sql.replicate.source.SourceException;
+import io.arrowraft.sql.replicate.source.SourcePosition;
+import io.arrowraft.sql.replicate.source.SourceServer;
+import io.arrowraft.sql.replicate.state.ReplicaCatalog;
+import io.arrowraft.sql.replicate.state.ReplicaTable;
+import io.arrowraft.sql.replicate.state.ReplicaTable.Phase;
+import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Kills the replicating process, the store and the source under sysbench, DDL and transfers between
+ * two tables. Every snapshot that has both tables must have all the money.
+ */
+@Tag("nightly")
+class ReplicationKillIT {
+  private static final int ACCOUNTS = 20;
+  private static final Duration WAIT_MAX = Duration.ofMinutes(4);
+
+  @TempDir private Path directory;
+  private final List<Process> processes = new ArrayList<>();
+  private final List<Process> commands = new ArrayList<>();
+  private final Set<Long> totals = ConcurrentHashMap.newKeySet();
+  private final AtomicLong snapshots = new AtomicLong();
+  private final AtomicBoolean ended = new AtomicBoolean();
+  private ReferenceServer server;
+  private AsyncClient client;
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    ended.set(true);
+    processes.forEach(Process::destroyForcibly);
+    if (server != null) {
+      server.kill();
+    }
+  }
+
+  @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void everySnapshotIsAStateOfTheSource() throws Exception {
+    server = ReferenceServer.newMysql("--gtid-mode=ON", "--enforce-gtid-consistency=ON");
+    String pd = "--pd=127.0.0.1:" + freePort();
+    arrowraft(
+        "pd",
+        "--port=" + pd.substring(pd.indexOf(':') + 1),
+        "--data=" + directory.resolve("pd"),
+        "--replicas=1");
+    String[] runStore = {
+      "store",
+      "run",
+      pd,
+      "--address=127.0.0.1:" + freePort(),
+      "--status-address=127.0.0.1:0",
+      "--data=" + directory.resolve("store")
+    };
+    Process store = arrowraft(runStore);
+    makeSourceDurable();
+    run(
+        "CREATE DATABASE bank",
+        "CREATE TABLE bank.checking (id INT PRIMARY KEY, balance BIGINT)",
+        "CREATE TABLE bank.transit LIKE bank.checking",
+        IntStream.range(0, ACCOUNTS)
+            .mapToObj("(%d, 100)"::formatted)
+            .collect(Collectors.joining(", ", "INSERT INTO bank.checking VALUES ", "")),
+        "INSERT INTO bank.transit SELECT id, 0 FROM bank.checking");
+    assertThat(sysbench("prepare").waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    Process load = sysbench("run");
+    await("the store is up", () -> log().lines().filter("ready"::equals).count() == 2);
+    String url = "mysql://root@127.0.0.1:" + server.port() + "/bank";
+    try (AsyncClient connected =
+        AsyncClient.connect(ClientOptions.of(pd.substring("--pd=".length())))) {
+      client = connected;
+      CompletableFuture<Void> transfers = repeat(this::transfer);
+      CompletableFuture<Void> checks = repeat(this::checkSnapshot);
+
+      // The two tables of the transfers are the first and the last, so their snapshots will differ.
+      Process replicator = replicate("replicate", url, pd, "--threads=1");
+      await("one table is copied", () -> phase("checking") == Phase.STAGED);
+      replicator.destroyForcibly().waitFor();
+      assertThat(phase("transit")).isEqualTo(Phase.COPYING);
+      replicator = replicate("replicate", url, pd);
+      awaitCurrent();
+
+      run(
+          "ALTER TABLE bank.checking ADD note VARCHAR(9) DEFAULT 'new', ADD INDEX (balance)",
+          "ALTER TABLE bank.sbtest1 ADD INDEX (pad)");
+      await(
+          "an index is being built",
+          () -> catalog().tables().get("sbtest1").table().schema().evolution().lastIndexId() > 1);
+      replicator.destroyForcibly().waitFor();
+      replicator = replicate("replicate", url, pd);
+      awaitCurrent();
+
+      store.destroyForcibly().waitFor();
+      arrowraft(runStore);
+      await("the store is up again", () -> log().lines().filter("ready"::equals).count() == 3);
+      run("ALTER TABLE bank.transit ADD created DATETIME(6) DEFAULT CURRENT_TIMESTAMP(6)");
+      awaitCurrent();
+
+      server.kill();
+      load.destroyForcibly();
+      server.restart();
+      makeSourceDurable();
+      load = sysbench("run");
+      awaitCurrent();
+      assertThat(Commands.run(0, "replicate", "verify", url, pd))
+          .contains("sbtest1: equal, 20,000 rows", "transit: equal");
+      assertThat(Commands.run(0, "replicate", "status", pd)).contains("Lag", "3 of 3 live");
+
+      ended.set(true);
+      load.destroyForcibly();
+      CompletableFuture.allOf(transfers, checks).get(WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
+      assertThat(totals).as("totals of %s snapshots", snapshots).containsExactly(100L * ACCOUNTS);
+      assertThat(Commands.run(0, "replicate", "promote", url, pd))
+          .contains("3 tables in bank are writable");
+      assertThat(replicator.waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(log())
+          .contains("Table transit is hidden", "will retry", "promoted")
+          .doesNotContain("Table sbtest1 is hidden", "Table checking is hidden");
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  private Process start(Stream<String> command) throws IOException {
+    Process process =
+        new ProcessBuilder(command.toList())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
+            .start();
+    processes.add(process);
+    return process;
+  }
+
+  private String log() throws IOException {
+    return Files.readString(directory.resolve("log"));
+  }
+
+  private Process arrowraft(String... arguments) throws IOException {
+    Stream<String> inherited =
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(
+                option -> option.startsWith("--add-opens") || option.startsWith("-XX:TieredStop"));
+    Process process =
+        start(
+            Stream.of(
+                    Stream.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx768m",
+                        "-XX:+UseSerialGC"),
+                    inherited,
+                    Stream.of(
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ArrowraftCommand.class.getName()),
+                    Stream.of(arguments))
+                .flatMap(words -> words));
+    commands.add(process);
+    return process;
+  }
+
+  /** On a busy machine, the first request of a new JVM can time out, and the command then exits. */
+  private Process replicate(String... arguments) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      int offset = log().length();
+      Process process = arrowraft(arguments);
+      commands.remove(process);
+      await(
+          "the command starts",
+          () -> !process.isAlive() || log().indexOf("Replicating ", offset) >= 0);
+      if (process.isAlive() || attempt == 5) {
+        commands.add(process);
+        return process;
+      }
+    }
+  }
+
+  private Process sysbench(String command) throws IOException {
+    return start(
+        Stream.of(
+            "sysbench",
+            "oltp_write_only",
+            "--mysql-host=127.0.0.1",
+            "--mysql-port=" + server.port(),
+            "--mysql-user=root",
+            "--mysql-db=bank",
+            "--table-size=20000",
+            "--rate=20",
+            "--time=0",
+            "--mysql-ignore-errors=all",
+            command));
+  }
+
+  private SourceServer connect() {
+    return new SourceServer(
+        new SourceAddress(
+            "127.0.0.1", server.port(), "bank", "root", "", SslMode.DISABLED, Optional.empty()));
+  }
+
+  private void run(String... statements) {
+    try (SourceServer source = connect()) {
+      Stream.of(statements).forEach(source::query);
+    }
+  }
+
+  /** Otherwise, the killed server could lose transactions that are in its binlog. */
+  private void makeSourceDurable() {
+    run("SET GLOBAL innodb_flush_log_at_trx_commit = 2");
+  }
+
+  /** Repeats a step until the test ends. A step may fail because a process is down. */
+  private CompletableFuture<Void> repeat(Runnable step) {
+    return CompletableFuture.runAsync(
+        () -> {
+          while (!ended.get()) {
+            try {
+              step.run();
+            } catch (SourceException | RoutingException | LockConflictException down) {
+              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+          }
+        },
+        task -> new Thread(task).start());
+  }
+
+  private void transfer() {
+    String update =
+        "UPDATE bank.%s SET balance = balance + %d WHERE id = "
+            + ThreadLocalRandom.current().nextInt(ACCOUNTS);
+    run("BEGIN", update.formatted("checking", -1), update.formatted("transit", 1), "COMMIT");
+  }
+
+  private void checkSnapshot() {
+    SnapshotReader snapshot = client.awaitRead(client.snapshot());
+    long total = 0;
+    for (String name : List.of("checking", "transit")) {
+      Optional<TableSchema> table =
+          client.awaitRead(SchemaRecords.find(snapshot, new TableName("bank", name)));
+      if (table.isEmpty()) {
+        return;
+      }
+      for (StoredRow row :
+          client
+              .awaitRead(
+                  client.tables().handle(table.get()).scan(snapshot, RowQuery.all(), 2 * ACCOUNTS))
+              .rows()) {
+        total += (Long) row.row().get(1);
+      }
+    }
+    totals.add(total);
+    snapshots.incrementAndGet();
+  }
+
+  private ReplicaCatalog catalog() {
+    return ReplicaCatalog.get(client, client.await(client.snapshot()), "bank");
+  }
+
+  private Phase phase(String table) {
+    return ReplicaCatalog.find(client, client.await(client.snapshot()), "bank")
+        .map(found -> found.tables().get(table))
+        .map(ReplicaTable::phase)
+        .orElse(Phase.COPYING);
+  }
+
+  /** Waits until all tables are live and current, and some more snapshots have been checked. */
+  private void awaitCurrent() throws Exception {
+    SourcePosition end;
+    try (SourceServer source = connect()) {
+      end = source.position();
+    }
+    await(
+        "the replica is current",
+        () -> {
+          ReplicaCatalog now = catalog();
+          return now.state().position().contains(end)
+              && ReplicaTable.in(Phase.LIVE, now.tables()).size() == 3;
+        });
+    long checked = snapshots.get();
+    await("snapshots are checked", () -> snapshots.get() >= checked + 20);
+  }
+
+  private void await(String what, Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    while (!condition.call()) {
+      assertThat(commands.stream().filter(process -> !process.isAlive()).map(Process::exitValue))
+          .as("%s", log())
+          .doesNotContain(1, 2);
+      assertThat(deadline - System.nanoTime())
+          .as("time left until %s; %s", what, log())
+          .isPositive();
+      Thread.sleep(30);
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package io.arrowraft.sql.replicate.binlog;
+
+import com.github.luben.zstd.ZstdInputStream;
+import com.github.shyiko.mysql.binlog.event.deserialization.GtidEventDataDeserializer;
+import com.github.shyiko.mysql.binlog.event.deserialization.GtidTaggedEventDataDeserializer;
+import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
+import io.arrowraft.sql.replicate.source.ReplicationException;
+import io.arrowraft.sql.replicate.source.SourceAddress;
+import io.arrowraft.sql.replicate.source.SourceException;
+import io.arrowraft.sql.replicate.source.SourcePosition;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** The transactions of the source after a position. */
+public final class SourceLog implements AutoCloseable {
+  private static final Duration REPLAY_SILENCE_MAX = Duration.ofMinutes(1);
+  private static final int MARIADB_STANDALONE_FLAG = 1;
+  private static final int PAYLOAD_COMPRESSION_FIELD = 2;
+  private static final long TABLE_ID_MASK = (1L << 48) - 1;
+
+  private record MappedTable(String database, String name, byte[] body) {}
+
+  private final EventConnection connection;
+  private final Queue<SourceEvent> ready = new ArrayDeque<>();
+  private final Map<Long, MappedTable> tables = new HashMap<>();
+
+  /** The position after the last complete transaction. */
+  private SourcePosition position;
+
+  /** The end of the last event; null if positions are GTIDs. */
+  private SourcePosition.FileOffset offset;
+
+  /** The id of the current transaction; null between transactions. */
+  private SourcePosition id;
+
+  /** Whether the current transaction ends after its first statement. */
+  private boolean standalone;
+
+  /** The rest of a compressed transaction; null if there is none. */
+  private InputStream payload;
+
+  private String lastXid = "";
+
+  public SourceLog(SourceAddress address, SourcePosition after) {
+    this.connection = new EventConnection(address, after);
+    this.position = after;
+    this.offset = after instanceof SourcePosition.FileOffset at ? at : null;
+  }
+
+  /** Returns the next event, or null if none arrives in time. */
+  public SourceEvent next(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      while (ready.isEmpty()) {
+        RawEvent event =
+            payload == null
+                ? connection.poll(deadline - System.nanoTime())
+                : RawEvent.read(payload, false);
+        if (event != null) {
+          accept(event);
+        } else if (payload == null) {
+          return null;
+        } else {
+          payload.close();
+          payload = null;
+        }
+      }
+      return ready.remove();
+    } catch (IOException corrupt) {
+      throw new SourceException(
+          "Cannot parse the binlog after " + position.describe() + ": " + corrupt.getMessage(),
+          corrupt);
+    }
+  }
+
+  /**
+   * Passes all events between two positions, which the source has already written, to an action.
+   */
+  public static void replay(
+      SourceAddress address, SourcePosition from, SourcePosition to, Consumer<SourceEvent> action)
+      throws InterruptedException {
+    if (from.contains(to)) {
+      return;
+    }
+    try (SourceLog log = new SourceLog(address, from)) {
+      SourceEvent event;
+      do {
+        // A broken connection is noticed only between two waits.
+        event = null;
+        for (int waits = 0; event == null && waits < REPLAY_SILENCE_MAX.toSeconds(); waits++) {
+          event = log.next(Duration.ofSeconds(1));
+        }
+        if (event == null) {
+          throw new SourceException(
+              "Timed out waiting for the binlog to reach " + to.describe(), null);
+        } else if (event instanceof SourceEvent.Begin begin && !to.contains(begin.id())) {
+          throw new ReplicationException(
+              "The source has ordered its transactions differently since a failover. Retry the command.");
+        }
+        action.accept(event);
+      } while (!(event instanceof SourceEvent.End end && end.position().contains(to)));
+    }
+  }
+
+  private void accept(RawEvent event) throws IOException {
+    if (event.type() == RawEvent.HEARTBEAT || event.type() == RawEvent.FORMAT_DESCRIPTION) {
+      return;
+    } else if (offset != null && payload == null && event.end() != 0) {
+      long length = (event.end() - offset.offset()) & 0xFFFF_FFFFL;
+      offset = new SourcePosition.FileOffset(offset.file(), offset.offset() + length);
+    }
+    ByteBuffer body = event.buffer();
+    switch (event.type()) {
+      case RawEvent.GTID, RawEvent.ANONYMOUS_GTID, RawEvent.TAGGED_GTID, RawEvent.MARIADB_GTID ->
+          begin(event);
+      case RawEvent.QUERY, RawEvent.EXECUTE_LOAD_QUERY -> query(new QueryEvent(event));
+      case RawEvent.TABLE_MAP -> {
+        long tableId = body.getLong() & TABLE_ID_MASK;
+        tables.put(tableId, new MappedTable(name(body), name(body), event.body()));
+      }
+      case RawEvent.WRITE_ROWS_V1,
+          RawEvent.UPDATE_ROWS_V1,
+          RawEvent.DELETE_ROWS_V1,
+          RawEvent.WRITE_ROWS,
+          RawEvent.UPDATE_ROWS,
+          RawEvent.DELETE_ROWS,
+          RawEvent.PARTIAL_UPDATE_ROWS ->
+          rows(event);
+      case RawEvent.TRANSACTION_PAYLOAD -> payload = decompress(event);
+      case RawEvent.XID -> end();
+      case RawEvent.XA_PREPARE -> {
+        boolean onePhase = body.get() != 0;
+        if (onePhase) {
+          ready.add(new SourceEvent.Query("", "XA COMMIT " + lastXid, 0, true, Optional.empty()));
+        }
+        end();
+      }
+      default -> other(event);
+    }
+  }
+
+  private void other(RawEvent event) {
+    if (event.type() == RawEvent.ROTATE && offset != null) {
+      String file =
+          new String(
+              event.body(), Long.BYTES, event.body().length - Long.BYTES, StandardCharsets.UTF_8);
+      offset = new SourcePosition.FileOffset(file, event.buffer().getLong());
+    } else if (event.type() != RawEvent.ROTATE && !event.isIgnorable()) {
+      throw new ReplicationException(
+          "The binlog has an event of type %d after %s, which reports lost changes or is not supported. Run the command with --copy-again.",
+          event.type(), position.describe());
+    }
+    if (id == null && offset != null) {
+      end();
+    }
+  }
+
+  private void begin(RawEvent event) throws IOException {
+    if (id != null) {
+      throw new IOException("a transaction has no end");
+    }
+    ByteArrayInputStream in = new ByteArrayInputStream(event.body());
+    standalone = true;
+    if (offset != null) {
+      id = offset;
+    } else if (event.type() == RawEvent.MARIADB_GTID) {
+      long sequence = in.readLong(8);
+      id = SourcePosition.Domains.of(in.readLong(4) + "-" + event.serverId() + "-" + sequence);
+      standalone = (in.read() & MARIADB_STANDALONE_FLAG) != 0;
+    } else if (event.type() == RawEvent.GTID) {
+      id =
+          SourcePosition.Gtids.of(
+              new GtidEventDataDeserializer().deserialize(in).getMySqlGtid().toString());
+    } else if (event.type() == RawEvent.TAGGED_GTID) {
+      id =
+          SourcePosition.Gtids.of(
+              new GtidTaggedEventDataDeserializer().deserialize(in).getMySqlGtid().toString());
+    } else {
+      throw new ReplicationException(
+          "The source no longer assigns GTIDs. Run the command with --copy-again.");
+    }
+    ready.add(new SourceEvent.Begin(id, event.seconds() * 1000));
+  }
+
+  private void query(QueryEvent query) {
+    String sql = query.sql();
+    if (sql.equals("BEGIN") || sql.startsWith("XA START")) {
+      standalone = false;
+      return;
+    } else if (sql.startsWith("XA END ")) {
+      lastXid = sql.substring("XA END ".length());
+    }
+    if (!sql.equals("COMMIT")) {
+      ready.add(query.toEvent(standalone ? Optional.of(after()) : Optional.empty()));
+    }
+    if (standalone || sql.equals("COMMIT") || sql.equals("ROLLBACK")) {
+      end();
+    }
+  }
+
+  private SourcePosition after() {
+    return offset != null
+        ? position.plus(offset)
+        : position.plus(Objects.requireNonNull(id, "a transaction has no GTID"));
+  }
+
+  private void end() {
+    position = after();
+    id = null;
+    tables.clear();
+    ready.add(new SourceEvent.End(position));
+  }
+
+  private void rows(RawEvent event) throws IOException {
+    long tableId = event.buffer().getLong() & TABLE_ID_MASK;
+    MappedTable table = tables.get(tableId);
+    if (table == null) {
+      throw new IOException("rows refer to the unknown table " + tableId);
+    }
+    ready.add(
+        new SourceEvent.Rows(
+            table.database(), table.name(), event.type(), table.body(), event.body()));
+  }
+
+  /** Reads a name that has a length and a terminator. */
+  private static String name(ByteBuffer body) {
+    byte[] name = new byte[body.get() & 0xFF];
+    body.get(name).get();
+    return new String(name, StandardCharsets.UTF_8);
+  }
+
+  /** The library would hold all events of the transaction in memory. */
+  private static InputStream decompress(RawEvent event) throws IOException {
+    ByteArrayInputStream in = new ByteArrayInputStream(event.body());
+    boolean zstd = true;
+    for (int field; (field = in.readPackedInteger()) != 0; ) {
+      byte[] value = in.read(in.readPackedInteger());
+      zstd &= field != PAYLOAD_COMPRESSION_FIELD || value[0] == 0;
+    }
+    return zstd ? new BufferedInputStream(new ZstdInputStream(in)) : in;
+  }
+
+  @Override
+  public void close() {
+    try (EventConnection closed = connection;
+        InputStream rest = payload) {
+      payload = null;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+}
