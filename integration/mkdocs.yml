@@ -106,6 +106,7 @@ nav:
       - Replicate from MySQL: operations/replicate.md
       - Back up and restore: operations/backup.md
       - Point-in-time restore: operations/point-in-time-restore.md
+      - Serve a binlog: operations/binlog.md
       - Use the dashboard: operations/dashboard.md
       - Monitor: operations/monitoring.md
       - Find and cancel queries: operations/queries.md

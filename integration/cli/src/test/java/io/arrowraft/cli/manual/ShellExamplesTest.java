@@ -47,7 +47,7 @@ class ShellExamplesTest {
       Set.of(
           ("cargo cat cd chown cp export git go grep install java journalctl jupyter ln mkdir mv mysql"
                   + " openssl pip pyspark python python3 rm sha256sum spark-shell spark-sql"
-                  + " chmod cryptsetup docker helm kubectl mkfs.ext4 mount"
+                  + " chmod cryptsetup docker helm kubectl mkfs.ext4 mount mysqldump"
                   + " spark-submit systemctl tail tar useradd")
               .split(" "));
 

@@ -47,7 +47,12 @@ public final class LogRound {
   public static final int SEGMENTS_PER_CATALOG = 60;
 
   private static final long FILE_BYTES = 64 << 20;
-  private static final KeyRange CATALOG = KeyRange.prefix(MetaKeys.all().unsafeArray());
+
+  /** The binlog is not restored, and can be larger than all tables. */
+  private static final List<KeyRange> CATALOG =
+      List.of(
+          new KeyRange(MetaKeys.all(), MetaKeys.binlog()),
+          new KeyRange(MetaKeys.endOf(MetaKeys.binlog()), MetaKeys.endOf(MetaKeys.all())));
 
   /** Runs after each file, so that a long round keeps its service safe point. */
   public interface Progress {
@@ -94,9 +99,11 @@ public final class LogRound {
     boolean wholeCatalog = span.lastSegment() == 0 || before.sinceCatalog() >= SEGMENTS_PER_CATALOG;
     List<String> catalogFiles = new ArrayList<>();
     if (wholeCatalog) {
-      write("catalog", catalogFiles, new LogScan(client, List.of(state(CATALOG)), any -> true));
+      List<ChangeRange> states = CATALOG.stream().map(this::state).toList();
+      write("catalog", catalogFiles, new LogScan(client, states, any -> true));
     }
-    write("catalog", catalogFiles, new LogScan(client, List.of(changes(CATALOG)), this::inspect));
+    List<ChangeRange> changes = CATALOG.stream().map(this::changes).toList();
+    write("catalog", catalogFiles, new LogScan(client, changes, this::inspect));
 
     long lastTableId =
         client.awaitRead(MetaCounter.last(client.snapshotAt(to), MetaKeys.tableIds()));
@@ -178,7 +185,8 @@ public final class LogRound {
           .overlapping(marker.range())
           .forEach(part -> running.merge(part, marker.begun().value(), Math::min));
       if (marker.expiresAtMillis() < to.physicalMillis()) {
-        deleteIfUnchanged(stored);
+        // The next round sees the deletion.
+        client.await(marker.deleteIfUnchanged(client.transactions()));
       }
     }
     endedImports.stream()
@@ -199,17 +207,6 @@ public final class LogRound {
                     Cause.IMPORT,
                     endedImports.isEmpty() ? begun : Math.min(begun, from.value()),
                     Gap.OPEN)));
-  }
-
-  /** Ends the import of a process that has died. The next round sees the deletion. */
-  private void deleteIfUnchanged(KeyValue marker) {
-    client.transact(
-        transaction -> {
-          if (client.await(transaction.get(marker.key())).equals(Optional.of(marker.value()))) {
-            transaction.delete(marker.key());
-          }
-          return null;
-        });
   }
 
   private void audit(long lastTableId) {

@@ -17,6 +17,9 @@ record Privileges(String user, Set<Grant> grants) {
   static final String DROP = "DROP";
   static final String ADMIN = "ADMIN";
 
+  private static final Set<String> WRITING =
+      Set.of(INSERT, UPDATE, DELETE, CREATE, ALTER, DROP, ADMIN);
+
   /**
    * The object of a privilege.
    *
@@ -59,10 +62,10 @@ record Privileges(String user, Set<Grant> grants) {
     throw lacks(scope, privileges[0], "");
   }
 
-  /** Requires a privilege other than SELECT on anything in a namespace, or in the cluster. */
+  /** Requires a privilege that changes anything in a namespace, or in the cluster. */
   void requireWriterIn(String namespace) {
     for (Grant grant : grants) {
-      if (!grant.privilege().equals(SELECT)
+      if (WRITING.contains(grant.privilege())
           && (namespace.isEmpty()
               || grant.namespace().isEmpty()
               || grant.namespace().equals(namespace))) {

@@ -52,6 +52,11 @@ public final class MetaKeys {
     return Bytes.ofUtf8(BACKUP_JOBS);
   }
 
+  /** Returns the prefix of the binlog that the SQL servers write. Backups do not contain it. */
+  public static Bytes binlog() {
+    return Bytes.ofUtf8(ROOT + "binlog/");
+  }
+
   public static Bytes namespace(String namespace) {
     return Bytes.ofUtf8(NAMESPACES + namespace);
   }

@@ -8,10 +8,12 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.kv.txn.Transactions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -51,6 +53,20 @@ public record ImportMarker(Timestamp begun, KeyRange range, long expiresAtMillis
                   .map(next -> addRunning(snapshot, range.continuedAt(next), running))
                   .orElseGet(() -> CompletableFuture.completedFuture(running));
             });
+  }
+
+  /** Ends the import of a process that has died, unless the marker has been renewed. */
+  public CompletableFuture<Void> deleteIfUnchanged(Transactions transactions) {
+    return transactions.retrying(
+        transaction ->
+            transaction
+                .get(key(begun))
+                .thenAccept(
+                    stored -> {
+                      if (stored.equals(Optional.of(encode()))) {
+                        transaction.delete(key(begun));
+                      }
+                    }));
   }
 
   static Bytes key(Timestamp begun) {

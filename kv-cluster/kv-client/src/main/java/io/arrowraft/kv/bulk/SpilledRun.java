@@ -93,8 +93,7 @@ final class SpilledRun implements AutoCloseable {
   }
 
   private static UncheckedIOException failed(String action, IOException cause) {
-    return new UncheckedIOException(
-        "Failed to " + action + " while sorting the import's input: " + cause, cause);
+    return new UncheckedIOException("Failed to " + action + " while sorting: " + cause, cause);
   }
 
   @Override

@@ -208,7 +208,7 @@ final class AccountCommands {
       StringJoiner privileges = new StringJoiner(", ").setEmptyValue("USAGE");
       for (Privilege privilege : Privilege.values()) {
         if (account.grants().contains(scope.grant(privilege))) {
-          privileges.add(privilege.name());
+          privileges.add(privilege.toString());
         }
       }
       statements.add(

@@ -164,8 +164,9 @@ final class AccountParser {
 
   private Privilege privilege() {
     List<Token> words = tokens.until(",", "ON");
+    String name = words.stream().map(Token::keyword).collect(Collectors.joining(" "));
     for (Privilege privilege : Privilege.values()) {
-      if (words.size() == 1 && words.get(0).is(privilege.name())) {
+      if (name.equals(privilege.toString())) {
         return privilege;
       }
     }
@@ -185,9 +186,11 @@ final class AccountParser {
     if (tokens.accept("*", ".", "*")) {
       return new PrivilegeClause(privileges, Optional.empty(), Optional.empty());
     }
-    if (privileges.isPresent() && privileges.get().contains(Privilege.ADMIN)) {
-      throw SqlError.INVALID_ARGUMENT.exception(
-          "The ADMIN privilege applies only to the cluster. Use ON *.*.");
+    for (Privilege privilege : privileges.orElse(Set.of())) {
+      if (privilege.appliesOnlyToCluster()) {
+        throw SqlError.INVALID_ARGUMENT.exception(
+            "The %s privilege applies only to the cluster. Use ON *.*.", privilege);
+      }
     }
     String namespace = PrivilegeClause.CURRENT_NAMESPACE;
     if (tokens.peek(1).is(".")) {

@@ -24,7 +24,7 @@ record GrantScope(String namespace, String table) {
   /** Returns the grants that {@code ALL PRIVILEGES} stands for. */
   Set<UserAccount.Grant> all() {
     return Arrays.stream(Privilege.values())
-        .filter(privilege -> privilege != Privilege.ADMIN || namespace.isEmpty())
+        .filter(privilege -> !privilege.appliesOnlyToCluster() || namespace.isEmpty())
         .map(this::grant)
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -279,6 +279,33 @@ public final class SqlSettings {
           .description(
               "Closes a connection whose result or request makes no progress for this long.");
 
+  // The binlog.
+
+  public static final Setting<Boolean> BINLOG_WRITER =
+      Setting.flag("binlog.writer", true)
+          .description("Let this server become the one that writes the binlog.");
+
+  public static final Setting<Duration> BINLOG_POLL_INTERVAL =
+      Setting.duration("binlog.poll-interval", "200ms")
+          .range("10ms", "2s")
+          .description("How often the writer of the binlog queries the logged tables for changes.");
+
+  public static final Setting<Duration> BINLOG_RETENTION =
+      Setting.duration("binlog.retention", "168h")
+          .range("1s", "87600h")
+          .description("How long the writer keeps a binlog file after it was closed.");
+
+  public static final Setting<Long> BINLOG_FILE_SIZE =
+      Setting.size("binlog.file-size", "128MiB")
+          .range("4KiB", "1GiB")
+          .description("Size at which the writer starts a new binlog file.");
+
+  public static final Setting<Long> BINLOG_SORT_MEMORY =
+      Setting.size("binlog.sort-memory", "64MiB")
+          .range("64KiB", "64GiB")
+          .description(
+              "Heap for ordering the changes of the binlog. Larger transactions are sorted in temporary files.");
+
   // Flight SQL.
 
   public static final Setting<Integer> FLIGHT_PORT =

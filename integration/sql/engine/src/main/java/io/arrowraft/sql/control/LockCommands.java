@@ -75,7 +75,7 @@ record LockCommands(TokenCursor tokens, ClientSession session) {
   }
 
   /**
-   * Only the read lock has an effect: there are no such caches or logs, and grants apply at once.
+   * Only the read lock has an effect: there are no such caches, and the binlog rotates by itself.
    */
   SqlCommand flush() {
     tokens.acceptAny("NO_WRITE_TO_BINLOG", "LOCAL");
@@ -90,7 +90,10 @@ record LockCommands(TokenCursor tokens, ClientSession session) {
     boolean locks = tokens.accept("WITH", "READ", "LOCK");
     return afterCommit(
         context -> {
-          requireAdmin();
+          // These locks block no other session, and consumers of the binlog need them.
+          if (!session.user().has(Privilege.REPLICATION_CLIENT, null, null)) {
+            requireAdmin();
+          }
           if (locks && requests.isEmpty()) {
             session.tableLocks().lockGlobally();
           } else if (locks) {

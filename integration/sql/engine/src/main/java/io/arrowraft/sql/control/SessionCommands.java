@@ -57,6 +57,7 @@ public final class SessionCommands {
       case "KILL" -> Optional.of(parseKill(tokens));
       case "SHOW" -> new ConditionListings(session).parse(tokens);
       case "EXPLAIN", "DESCRIBE", "DESC" -> parseExplain(text, tokens, arguments);
+      case "ALTER" -> BinlogCommands.alter(tokens);
       case "UNLOCK" -> Optional.of(new LockCommands(tokens, session).unlock());
       default -> text.dialect() == Dialect.MYSQL ? parseMysqlOnly(text, tokens) : Optional.empty();
     };
@@ -64,6 +65,7 @@ public final class SessionCommands {
 
   private Optional<SqlCommand> parseMysqlOnly(SqlText text, TokenCursor tokens) {
     return switch (text.keyword(0)) {
+      case "PURGE" -> Optional.of(BinlogCommands.purge(tokens, planned));
       case "LOCK" -> Optional.of(new LockCommands(tokens, session).lock());
       case "FLUSH" -> Optional.of(new LockCommands(tokens, session).flush());
       case "CHECK", "OPTIMIZE", "REPAIR" ->

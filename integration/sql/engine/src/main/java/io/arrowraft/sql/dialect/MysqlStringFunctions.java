@@ -316,6 +316,16 @@ final class MysqlStringFunctions {
     table.define("inet6_ntoa", value -> lenient(owner, "addressText", STRING, bytes(value)));
     table.define("is_ipv4", value -> invoke(owner, "isIpv4", BOOLEAN, text(value)));
     table.define("is_ipv6", value -> invoke(owner, "isIpv6", BOOLEAN, text(value)));
+    table.define(
+        "gtid_subtract",
+        2,
+        2,
+        call -> invoke(owner, "gtidSubtract", STRING, call.string(0), call.string(1)));
+    table.define(
+        "gtid_subset",
+        2,
+        2,
+        call -> invoke(owner, "gtidSubset", BOOLEAN, call.string(0), call.string(1)));
     table.define("is_uuid", value -> invoke(owner, "isUuid", BOOLEAN, text(value)));
     table.define(
         "uuid_to_bin",

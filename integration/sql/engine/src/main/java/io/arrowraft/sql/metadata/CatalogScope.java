@@ -43,9 +43,7 @@ final class CatalogScope {
     return context.session().user();
   }
 
-  /**
-   * Opens the catalog on first use, so that sessions and variables are listed without a cluster.
-   */
+  /** Opens the catalog on first use, so that sessions are listed without a cluster. */
   CatalogReader catalog() {
     if (catalog == null) {
       catalog = new CatalogReader(context);

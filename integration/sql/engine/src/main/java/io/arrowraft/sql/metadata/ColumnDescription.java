@@ -67,7 +67,7 @@ public record ColumnDescription(
     return table.columns().stream().map(column -> of(table, column, keys)).toList();
   }
 
-  private static ColumnDescription of(TableSchema table, Column column, List<TableKey> keys) {
+  static ColumnDescription of(TableSchema table, Column column, List<TableKey> keys) {
     DeclaredType type = DeclaredType.of(column);
     int digits = Objects.requireNonNullElse(type.timePrecision(), 0);
     String now = "CURRENT_TIMESTAMP" + (digits == 0 ? "" : "(" + digits + ")");
@@ -199,14 +199,13 @@ public record ColumnDescription(
     } else if (declared.timePrecision() != null) {
       return timeText((Long) literal.value(), declared);
     }
-    String text =
-        new Cast(literal, DataTypes.StringType, Option.apply(SQLConf.get().sessionLocalTimeZone()))
-            .eval(null)
-            .toString();
     if (literal.value() instanceof VariantVal variant) {
       return variant.toString();
     }
-    return text;
+    return new Cast(
+            literal, DataTypes.StringType, Option.apply(SQLConf.get().sessionLocalTimeZone()))
+        .eval(null)
+        .toString();
   }
 
   private static String timeText(long micros, DeclaredType declared) {

@@ -6,6 +6,7 @@ import io.arrowraft.spark.shared.ConnectorRules;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.sql.binlog.StoredBinlog;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -131,7 +132,23 @@ final class DefinitionReports {
     }
     return TextResults.of(
         List.of("Table", "Create Table"),
-        List.of(List.of(name.name(), requoted(MySqlCreateTable.of(table, context)))));
+        List.of(List.of(name.name(), requoted(definition(table).statement(context)))));
+  }
+
+  /** Consumers of the binlog decode its rows with the definition that their snapshot has shown. */
+  private MySqlCreateTable definition(TableSchema table) {
+    MySqlCreateTable exact = MySqlCreateTable.of(table);
+    MySqlCreateTable portable = PortableTable.forSnapshot(table);
+    if (portable.equals(exact)
+        || !StoredBinlog.latest(context.engine().client()).isLogged(table.namespace())) {
+      return exact;
+    }
+    context
+        .session()
+        .warn(
+            SqlError.UNSUPPORTED,
+            "The table is shown as the binlog represents it. Run the statement in Spark's dialect to see its own definition.");
+    return portable;
   }
 
   private String sparkView(TableName name) {

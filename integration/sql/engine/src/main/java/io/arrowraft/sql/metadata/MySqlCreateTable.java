@@ -17,19 +17,58 @@ import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TextType;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * Formats a table as MySQL's {@code SHOW CREATE TABLE} does. SQLAlchemy parses the text line by
  * line, so the order of the clauses and the white space matter.
+ *
+ * @param columns in the order of the table's columns
+ * @param constraints the foreign keys and checks, by the name that is shown
  */
-final class MySqlCreateTable {
-  private MySqlCreateTable() {}
+public record MySqlCreateTable(
+    TableSchema table,
+    List<ColumnDescription> columns,
+    List<TableKey> keys,
+    Map<String, TableConstraint> constraints,
+    String collation) {
+  static MySqlCreateTable of(TableSchema table) {
+    Map<String, TableConstraint> constraints = new LinkedHashMap<>();
+    // MySQL lists constraints by name, and schema reflection keeps this order.
+    Comparator<TableConstraint> byName =
+        Comparator.comparing(TableConstraint::name, String.CASE_INSENSITIVE_ORDER);
+    Stream.concat(
+            TableKey.foreignKeys(table).stream().sorted(byName),
+            KeyRelations.checks(table).stream().sorted(byName))
+        .forEach(constraint -> constraints.put(constraint.name(), constraint));
+    return new MySqlCreateTable(
+        table,
+        ColumnDescription.of(table),
+        TableKey.of(table),
+        constraints,
+        MysqlCollations.ofTable(table.properties()));
+  }
 
-  static String of(TableSchema table, StatementContext context) {
+  /** Returns the statement, with the current value of the table's counter. */
+  String statement(StatementContext context) {
+    return statement(
+        AutoIncrement.next(context, table)
+            .orElseGet(
+                () ->
+                    identities(table)
+                        .mapToLong(ColumnGenerator.Identity::start)
+                        .findFirst()
+                        .orElse(1)));
+  }
+
+  /** Returns the statement, with a value for {@code AUTO_INCREMENT}. */
+  public String statement(long start) {
     StringJoiner lines =
         new StringJoiner(
             ",\n  ",
@@ -37,44 +76,47 @@ final class MySqlCreateTable {
                 + identifier(table.name())
                 + " (\n  ",
             "\n)");
-    String collation = MysqlCollations.ofTable(table.properties());
-    ColumnDescription.of(table).forEach(column -> lines.add(column(column, collation)));
-    for (TableKey key : TableKey.of(table)) {
-      String kind =
-          key.isPrimary()
-              ? "PRIMARY KEY"
-              : (key.unique() ? "UNIQUE KEY " : "KEY ") + identifier(key.name());
-      List<String> parts = new ArrayList<>(key.parts(SqlQuoting::identifier));
-      for (String column : key.descendingIn(table)) {
-        int position = key.columns().indexOf(column);
-        parts.set(position, parts.get(position) + " DESC");
-      }
-      lines.add(kind + " (" + String.join(",", parts) + ")");
-    }
-    // MySQL lists constraints by name, and schema reflection keeps this order.
-    TableKey.foreignKeys(table).stream()
-        .sorted(Comparator.comparing(ForeignKey::name, String.CASE_INSENSITIVE_ORDER))
-        .forEach(key -> lines.add(foreignKey(table, key)));
-    KeyRelations.checks(table).stream()
-        .sorted(Comparator.comparing(Check::name, String.CASE_INSENSITIVE_ORDER))
-        .forEach(check -> lines.add(check(table, check)));
-    long start =
-        AutoIncrement.next(context, table)
-            .orElseGet(
-                () ->
-                    identities(table)
-                        .mapToLong(ColumnGenerator.Identity::start)
-                        .findFirst()
-                        .orElse(1));
+    columns.forEach(column -> lines.add(column(column, collation)));
+    keys.forEach(key -> lines.add(key(key, SqlQuoting::identifier)));
+    constraints.keySet().forEach(name -> lines.add(constraint(name)));
     String comment = table.properties().get(TableSchema.COMMENT);
-    return "%s ENGINE=%s%s DEFAULT CHARSET=%s COLLATE=%s%s"
+    return "%s ENGINE=%s%s %s%s"
         .formatted(
             lines,
             InformationSchema.ENGINE,
             start > 1 ? " AUTO_INCREMENT=" + start : "",
-            MysqlCollations.characterSetOf(collation),
-            collation,
+            collationClause(collation),
             comment == null ? "" : " COMMENT=" + SqlQuoting.string(comment));
+  }
+
+  /** Returns the option of a table or a database that sets its default collation. */
+  public static String collationClause(String collation) {
+    return "DEFAULT CHARSET=" + MysqlCollations.characterSetOf(collation) + " COLLATE=" + collation;
+  }
+
+  /** Returns the definition of a key, with its column names formatted by a function. */
+  public String key(TableKey key, UnaryOperator<String> format) {
+    String kind =
+        key.isPrimary()
+            ? "PRIMARY KEY"
+            : (key.unique() ? "UNIQUE KEY " : "KEY ") + identifier(key.name());
+    List<String> parts = new ArrayList<>(key.parts(format));
+    for (String column : key.descendingIn(table)) {
+      int position = key.columns().indexOf(column);
+      parts.set(position, parts.get(position) + " DESC");
+    }
+    return kind + " (" + String.join(",", parts) + ")";
+  }
+
+  /** Returns the definition of one of the {@link #constraints}. */
+  public String constraint(String name) {
+    TableConstraint constraint = constraints.get(name);
+    return "CONSTRAINT "
+        + identifier(name)
+        + " "
+        + (constraint instanceof ForeignKey key
+            ? foreignKey(table, key)
+            : check(table, (Check) constraint));
   }
 
   /** Returns the features of a table that MySQL's syntax cannot express. */
@@ -114,7 +156,8 @@ final class MySqlCreateTable {
     return table.columns().stream().flatMap(column -> table.identityOf(column).stream());
   }
 
-  private static String column(ColumnDescription column, String tableCollation) {
+  /** Returns the definition of a column. It names its collation unless that is the given one. */
+  public static String column(ColumnDescription column, String tableCollation) {
     StringJoiner line =
         new StringJoiner(" ").add(identifier(column.name())).add(column.type().sql());
     String type = column.type().name();
@@ -168,9 +211,8 @@ final class MySqlCreateTable {
         key.parent().namespace().equals(table.namespace())
             ? identifier(key.parent().name())
             : SqlQuoting.table(key.parent());
-    return "CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s)%s%s%s"
+    return "FOREIGN KEY (%s) REFERENCES %s (%s)%s%s%s"
         .formatted(
-            identifier(key.name()),
             identifiers(TableKey.columnsOf(table, key)),
             parent,
             identifiers(key.parentColumns()),
@@ -184,9 +226,8 @@ final class MySqlCreateTable {
   }
 
   private static String check(TableSchema table, Check check) {
-    return "CONSTRAINT %s CHECK (%s)%s"
+    return "CHECK (%s)%s"
         .formatted(
-            identifier(check.name()),
             ColumnDescription.sql(check.condition(), table),
             check.enforcement() == TableConstraint.Enforcement.NOT_ENFORCED
                 ? " /*!80016 NOT ENFORCED */"

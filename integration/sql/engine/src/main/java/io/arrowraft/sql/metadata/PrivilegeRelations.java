@@ -67,12 +67,14 @@ final class PrivilegeRelations {
     rows.add("Delete", "Tables", "To delete rows");
     rows.add("Drop", "Databases,Tables", "To drop databases, tables and views");
     rows.add("Insert", "Tables", "To insert rows");
+    rows.add("Replication client", "Server Admin", "To read the status of the binlog");
+    rows.add("Replication slave", "Server Admin", "To read the binlog");
     rows.add("Select", "Tables", "To read rows");
     rows.add("Update", "Tables", "To update rows");
   }
 
   private static List<String> names(Predicate<Privilege> which) {
-    return Stream.of(Privilege.values()).filter(which).map(Privilege::name).toList();
+    return Stream.of(Privilege.values()).filter(which).map(Privilege::toString).toList();
   }
 
   private static String grantee(SqlUser user) {

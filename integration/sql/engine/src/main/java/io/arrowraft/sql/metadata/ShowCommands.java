@@ -83,8 +83,9 @@ public final class ShowCommands {
         namespace(tokens);
         yield ofServer(Listing.OPEN_TABLES, tokens, dialect);
       }
-      case "BINARY", "BINLOG" ->
-          throw SqlError.NO_BINARY_LOG.exception("You are not using binary logging");
+      case "BINLOG" ->
+          throw SqlError.UNSUPPORTED.exception(
+              "SHOW BINLOG EVENTS is not supported. Use mysqlbinlog --read-from-remote-server.");
       case "VIEWS" -> ofNamespace(Listing.VIEWS, tokens, dialect);
       case "TRIGGERS" -> ofNamespace(Listing.TRIGGERS, tokens, dialect);
       case "EVENTS" -> ofNamespace(Listing.EVENTS, tokens, dialect);

@@ -89,6 +89,9 @@ public final class SystemTables {
     return switch (words) {
       case "PROCESSLIST" -> ServerRelations.processes(ServerRelations.BRIEF_TEXT_LENGTH);
       case "FULL PROCESSLIST" -> ServerRelations.processes(Integer.MAX_VALUE);
+      case "BINARY LOG STATUS" -> BinlogRelations::position;
+      case "BINARY LOGS" -> BinlogRelations::files;
+      case "BINLOG STATUS" -> BinlogRelations::writer;
       case "PRIVILEGES" -> (scope, rows) -> PrivilegeRelations.kinds(rows);
       default -> (scope, rows) -> {};
     };

@@ -50,6 +50,7 @@ public final class ClientSession implements SessionState {
   private final LeaseKeeper lease;
   private final NamedLocks namedLocks = new NamedLocks(this);
   private final TableLocks tableLocks;
+  private final SessionBinlog binlog;
   private final TemporaryTables temporaryTables;
   private long lastInsertId;
   private long rowCount;
@@ -79,6 +80,7 @@ public final class ClientSession implements SessionState {
     this.variables = new SessionVariables(engine.settings());
     this.lease = new LeaseKeeper(engine.client(), this);
     this.tableLocks = new TableLocks(this, registry);
+    this.binlog = new SessionBinlog(this, engine.client());
     this.transaction =
         new SessionTransaction(
             registry.clients().of(id),
@@ -154,12 +156,31 @@ public final class ClientSession implements SessionState {
 
   @Override
   public SqlValue variable(String reference) {
-    return variables.resolve(reference, this::valueOf);
+    return variables.resolve(
+        reference,
+        (variable, global) ->
+            valueOf(
+                variable,
+                global,
+                variable.sqlName().equals("gtid_executed")
+                    ? binlog.exactVariables()
+                    : SessionBinlog.VARIABLES.contains(variable.sqlName())
+                        ? binlog.variables()
+                        : Map.of()));
   }
 
   @Override
   public Map<String, String> listVariables(boolean global) {
-    return variables.list(global, this::valueOf);
+    boolean pinned = transaction.pinned(tableLocks) != null;
+    Map<String, Object> ofBinlog = pinned ? binlog.exactVariables() : binlog.variables();
+    return variables.list(global, variable -> valueOf(variable, global, ofBinlog));
+  }
+
+  private Object valueOf(SystemVariable variable, boolean global, Map<String, Object> ofBinlog) {
+    Object dynamic = ofBinlog.get(variable.sqlName());
+    return dynamic != null
+        ? dynamic
+        : global ? variable.initial(registry.engine().settings()) : valueOf(variable);
   }
 
   private Object valueOf(SystemVariable variable) {
@@ -228,6 +249,11 @@ public final class ClientSession implements SessionState {
 
   public void setFoundRows(long count) {
     foundRows = count;
+  }
+
+  @Override
+  public SessionBinlog binlog() {
+    return binlog;
   }
 
   LeaseKeeper lease() {

@@ -66,6 +66,8 @@ public interface SessionState {
   /** Returns the result of {@code FOUND_ROWS()}. */
   long foundRows();
 
+  SessionBinlog binlog();
+
   NamedLocks namedLocks();
 
   TableLocks tableLocks();

@@ -133,12 +133,23 @@ public final class SessionTransaction {
 
   /**
    * Fixes the snapshot of the transaction that has just begun. The sessions of a dump tool get the
-   * same one while it holds a global read lock. A session that has written could miss its own
-   * writes there.
+   * same one while it holds a global read lock.
    */
   public void takeSnapshot(RunningStatement statement) {
-    shared = everWritten || isReadCommitted() ? null : statement.session().tableLocks().shared();
+    shared = isReadCommitted() ? null : statement.session().tableLocks().shared();
     statement.reader();
+  }
+
+  /**
+   * Makes a transaction keep the snapshot of the session's global read lock after {@code UNLOCK
+   * TABLES}, so that it matches the binlog position that was read under the lock.
+   */
+  void keepGlobalSnapshot(RunningStatement statement) {
+    Timestamp global = statement.session().tableLocks().global();
+    if (global != null && !isAutocommit() && !isReadCommitted() && !statement.isDetached()) {
+      beginImplicitly(statement);
+      shared = open ? global : null;
+    }
   }
 
   /** Returns the timestamp that a read lock has fixed for the session's reads, or null. */

@@ -8,6 +8,7 @@ import java.time.ZoneId;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The system variables and user variables of one session. */
@@ -98,9 +99,9 @@ public final class SessionVariables {
   /**
    * Implements {@link SessionState#variable}.
    *
-   * @param current returns the session's value of a system variable
+   * @param value returns the global value of a system variable, or else the session's
    */
-  SqlValue resolve(String reference, Function<SystemVariable, Object> current) {
+  SqlValue resolve(String reference, BiFunction<SystemVariable, Boolean, Object> value) {
     if (!reference.startsWith("@@")) {
       return user.getOrDefault(reference.substring(1), SqlValue.NULL);
     }
@@ -112,17 +113,15 @@ public final class SessionVariables {
           "Variable '%s' is a %s variable. Omit its scope.",
           variable, global ? "SESSION" : "GLOBAL");
     }
-    return SystemVariable.toSql(global ? variable.initial(settings) : current.apply(variable));
+    return SystemVariable.toSql(value.apply(variable, global));
   }
 
   /** Implements {@link SessionState#listVariables}. */
-  Map<String, String> list(boolean global, Function<SystemVariable, Object> current) {
+  Map<String, String> list(boolean global, Function<SystemVariable, Object> value) {
     Map<String, String> values = new TreeMap<>();
     for (SystemVariable variable : SystemVariable.all()) {
       if (!global || variable.exists(true)) {
-        values.put(
-            variable.sqlName(),
-            variable.format(global ? variable.initial(settings) : current.apply(variable)));
+        values.put(variable.sqlName(), variable.format(value.apply(variable)));
       }
     }
     return values;

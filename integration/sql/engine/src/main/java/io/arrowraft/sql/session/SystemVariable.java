@@ -93,12 +93,15 @@ public final class SystemVariable {
       String name, VariableType type, String text) {
     return switch (name) {
       case "bind_address" -> settings -> settings.get(SqlSettings.HOST);
+      case "binlog_expire_logs_seconds" ->
+          settings -> settings.get(SqlSettings.BINLOG_RETENTION).toSeconds();
       case "connect_timeout" -> settings -> settings.get(SqlSettings.HANDSHAKE_TIMEOUT).toSeconds();
       case "cte_max_recursion_depth" ->
           settings -> (long) settings.get(SqlSettings.RECURSION_DEPTH_MAX);
       case "innodb_lock_wait_timeout" ->
           settings -> settings.get(SqlSettings.LOCK_WAIT_TIMEOUT).toSeconds();
       case "max_allowed_packet" -> settings -> settings.get(SqlSettings.MAX_ALLOWED_PACKET);
+      case "max_binlog_size" -> settings -> settings.get(SqlSettings.BINLOG_FILE_SIZE);
       case "max_connections" -> settings -> (long) settings.get(SqlSettings.SESSIONS_MAX);
       case "max_execution_time" ->
           settings -> settings.get(SqlSettings.STATEMENT_TIMEOUT).toMillis();

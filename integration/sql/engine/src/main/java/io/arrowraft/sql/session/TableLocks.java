@@ -63,8 +63,20 @@ public final class TableLocks {
     return readAt;
   }
 
-  /** Returns the snapshot of a global read lock of the same user on this server, or null. */
+  /** Returns the snapshot of the session's global read lock, or null. */
+  Timestamp global() {
+    return ofGlobalLock;
+  }
+
+  /**
+   * Returns the snapshot of a global read lock of this session, or else of the same user on this
+   * server, or null. A session that has written could miss its own writes in the snapshot of
+   * another one.
+   */
   Timestamp shared() {
+    if (ofGlobalLock != null || session.transaction().hasEverWritten()) {
+      return ofGlobalLock;
+    }
     return registry.all().stream()
         .filter(other -> other.user().name().equals(session.user().name()))
         .map(other -> other.tableLocks().ofGlobalLock)
@@ -79,7 +91,7 @@ public final class TableLocks {
       throw SqlError.TABLES_LOCKED.exception(
           "The session has locked tables. Run UNLOCK TABLES first.");
     }
-    Timestamp shared = session.transaction().hasEverWritten() ? null : shared();
+    Timestamp shared = shared();
     ofGlobalLock = shared != null ? shared : now();
   }
 

@@ -30,6 +30,7 @@ public final class ReferenceServer {
 
   private static ReferenceServer mariaDb;
   private static ReferenceServer mysql;
+  private static ReferenceServer mysqlReplica;
 
   private final int port;
   private final String collation;
@@ -130,6 +131,25 @@ public final class ReferenceServer {
               "utf8mb4_0900_ai_ci");
     }
     return mysql;
+  }
+
+  /** Like {@link #mysql}, but with the settings that a replica of a source with GTIDs needs. */
+  public static synchronized ReferenceServer mysqlReplica()
+      throws IOException, InterruptedException {
+    if (mysqlReplica == null) {
+      String server = mysqlProgram("mysqld");
+      mysqlReplica =
+          new ReferenceServer(
+              List.of(server, "--initialize-insecure"),
+              List.of(
+                  server,
+                  "--mysqlx=0",
+                  "--sync-binlog=0",
+                  "--gtid-mode=ON",
+                  "--enforce-gtid-consistency=ON"),
+              "utf8mb4_0900_ai_ci");
+    }
+    return mysqlReplica;
   }
 
   /** Returns the path of one of MySQL's programs. MariaDB installs others with the same names. */

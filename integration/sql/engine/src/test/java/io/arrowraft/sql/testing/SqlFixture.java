@@ -56,6 +56,7 @@ public final class SqlFixture {
         .with(SqlSettings.HANDSHAKE_TIMEOUT, Duration.ofMinutes(1))
         .with(SqlSettings.PASSWORD_ITERATIONS, 1_000)
         .with(SqlSettings.CLIENT_SHARDS, 2)
+        .with(SqlSettings.BINLOG_WRITER, false)
         .with(SqlSettings.WARM_UP_TIME, Duration.ZERO)
         .with(SqlSettings.MYSQL_PORT, 0)
         .with(SqlSettings.FLIGHT_PORT, 0);

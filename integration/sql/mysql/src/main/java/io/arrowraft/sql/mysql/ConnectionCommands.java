@@ -4,11 +4,15 @@ import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlErrors;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.mysql.binlog.BinlogDump;
+import io.arrowraft.sql.mysql.binlog.DumpRequest;
 import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ConnectionMemory;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
 import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.text.SqlScript;
 import io.arrowraft.sql.text.SqlText;
@@ -16,6 +20,7 @@ import io.arrowraft.sql.text.Token;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Runs the commands of an authenticated connection on its session. */
 final class ConnectionCommands implements AutoCloseable {
@@ -27,6 +32,8 @@ final class ConnectionCommands implements AutoCloseable {
   static final int PROCESS_KILL = 0x0C;
   static final int PING = 0x0E;
   static final int CHANGE_USER = 0x11;
+  static final int BINLOG_DUMP = 0x12;
+  static final int REGISTER_SLAVE = 0x15;
   static final int STMT_PREPARE = 0x16;
   static final int STMT_EXECUTE = 0x17;
   static final int STMT_SEND_LONG_DATA = 0x18;
@@ -34,6 +41,7 @@ final class ConnectionCommands implements AutoCloseable {
   static final int STMT_RESET = 0x1A;
   static final int SET_OPTION = 0x1B;
   static final int STMT_FETCH = 0x1C;
+  static final int BINLOG_DUMP_GTID = 0x1E;
   static final int RESET_CONNECTION = 0x1F;
 
   private static final int NULL_DEFAULT = 0xFB;
@@ -44,6 +52,7 @@ final class ConnectionCommands implements AutoCloseable {
   private final Responses responses;
   private final PreparedStatements statements;
   private boolean multiStatements;
+  private volatile boolean aborted;
 
   // Copies of session variables, which only SET changes.
   private ClientCharset charset;
@@ -133,6 +142,9 @@ final class ConnectionCommands implements AutoCloseable {
       case SET_OPTION -> setOption(in.int2());
       case RESET_CONNECTION -> reset();
       case STATISTICS -> statistics();
+      case REGISTER_SLAVE -> registerReplica();
+      case BINLOG_DUMP -> dump(() -> DumpRequest.ofPosition(in));
+      case BINLOG_DUMP_GTID -> dump(() -> DumpRequest.ofGtids(in));
       default ->
           throw SqlError.UNKNOWN_COMMAND.exception(
               "The protocol command 0x%02X is not supported. Use an SQL statement.", command);
@@ -191,6 +203,31 @@ final class ConnectionCommands implements AutoCloseable {
     responses.ok();
   }
 
+  private void registerReplica() throws IOException {
+    authorizeReplica("Register replica");
+    responses.ok();
+  }
+
+  /** A dump is not a statement, because it has no deadline and must not hold a snapshot. */
+  private void dump(Supplier<DumpRequest> request) throws IOException {
+    authorizeReplica("Binlog dump");
+    new BinlogDump(
+            server.engine().context().client(), session.state(), responses.out(), () -> aborted)
+        .run(request.get());
+    responses.endRows(0);
+  }
+
+  /** Runs the check as a statement, so that a denial is audited. */
+  private void authorizeReplica(String command) {
+    statements.freeSession();
+    session.execute(
+        command,
+        context -> {
+          context.session().user().require(Privilege.REPLICATION_SLAVE, null, null);
+          return UpdateResult.NONE;
+        });
+  }
+
   private void statistics() throws IOException {
     responses
         .out()
@@ -202,6 +239,7 @@ final class ConnectionCommands implements AutoCloseable {
 
   /** Cancels the running statement and all later ones. Any thread may call it. */
   void abort() {
+    aborted = true;
     session.abort();
   }
 

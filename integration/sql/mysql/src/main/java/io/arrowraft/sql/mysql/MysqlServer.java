@@ -6,6 +6,7 @@ import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.mysql.binlog.BinlogWriter;
 import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ClientSocket;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
@@ -41,6 +42,7 @@ public final class MysqlServer implements AutoCloseable {
 
   private final ServerResources resources;
   private final ServerSocket listener;
+  private final BinlogWriter binlog;
   private final Set<MysqlConnection> connections = ConcurrentHashMap.newKeySet();
 
   /** Has at most two threads for each connection, and one that accepts them. */
@@ -52,6 +54,10 @@ public final class MysqlServer implements AutoCloseable {
   private MysqlServer(ServerResources resources, ServerSocket listener) {
     this.resources = resources;
     this.listener = listener;
+    this.binlog =
+        new BinlogWriter(
+            resources.engine().context(),
+            resources.settings().get(SqlSettings.HOST) + ":" + listener.getLocalPort());
   }
 
   /**
@@ -91,6 +97,7 @@ public final class MysqlServer implements AutoCloseable {
     long interval = CHECK_INTERVAL.toMillis();
     server.timer.scheduleWithFixedDelay(server::check, interval, interval, TimeUnit.MILLISECONDS);
     server.threads.execute(server::acceptAll);
+    server.binlog.start();
     return server;
   }
 
@@ -237,6 +244,7 @@ public final class MysqlServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     } finally {
       timer.shutdownNow();
+      binlog.close();
       resources.certificate().ifPresent(ServerCertificate::close);
     }
   }

@@ -5,7 +5,7 @@
  * MysqlConnection} is the life cycle of one, {@code ConnectionCommands} runs its commands, {@code
  * Handshake} and {@code Sha2Authentication} precede them, {@code Responses} writes their results,
  * and {@code PreparedStatements} handles the binary protocol. The package {@code wire} has the
- * sockets and packets, and {@code value} the types.
+ * sockets and packets, {@code value} the types, and {@code binlog} the replication protocol.
  *
  * <h2>Threading</h2>
  *

@@ -86,7 +86,7 @@ class ProtocolIT {
       assertThat(client.call(command(PING))).isEqualTo("OK 2");
       assertThat(client.call(command(INIT_DB).ascii("missing"))).isEqualTo("ERROR 1049");
       assertThat(client.call(command(INIT_DB).ascii(namespace))).isEqualTo("OK 2");
-      assertThat(client.call(command(0x12))).isEqualTo("ERROR 1047");
+      assertThat(client.call(command(0x13))).isEqualTo("ERROR 1047");
       assertThat(client.query(" ")).containsExactly("ERROR 1065");
       assertThat(client.query("/* only a comment */")).containsExactly("OK 2");
       client.send(command(STATISTICS));

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.dialect.runtime;
 
+import io.arrowraft.sql.binlog.GtidSet;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
 import java.math.BigInteger;
@@ -110,6 +111,15 @@ public final class MysqlEncodings {
 
   public static boolean isIpv6(UTF8String text) {
     return ipv6(text.toString()) != null;
+  }
+
+  public static UTF8String gtidSubtract(UTF8String set, UTF8String other) {
+    return UTF8String.fromString(
+        GtidSet.parse(set.toString()).removeAll(GtidSet.parse(other.toString())).toString());
+  }
+
+  public static boolean gtidSubset(UTF8String set, UTF8String other) {
+    return gtidSubtract(set, other).numBytes() == 0;
   }
 
   public static Long ipv4Number(UTF8String text, int severity) {

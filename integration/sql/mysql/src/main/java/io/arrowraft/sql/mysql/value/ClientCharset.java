@@ -125,7 +125,7 @@ public enum ClientCharset {
   }
 
   /** Encodes a value, and fails if this character set lacks one of its characters. */
-  byte[] encode(String text) {
+  public byte[] encode(String text) {
     return encode(text, true);
   }
 

@@ -19,6 +19,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -123,7 +124,7 @@ public final class RowEncoder {
       case FieldType.TIMESTAMP -> dateTime(zone, digits);
       case FieldType.TIME -> time(type instanceof TimeType ? 1_000 : 1, digits);
       case FieldType.JSON -> json(type);
-      default -> castToString(type);
+      default -> text(type, castToString(type, zone));
     };
   }
 
@@ -264,6 +265,15 @@ public final class RowEncoder {
     if (type instanceof VariantType) {
       return (row, i, out) -> string(MysqlJson.text(row.getVariant(i)), out);
     }
+    return text(type, nestedJson(type, zone));
+  }
+
+  private ValueEncoder text(DataType type, Function<Object, UTF8String> format) {
+    return (row, i, out) -> string(format.apply(row.get(i, type)), out);
+  }
+
+  /** Returns the function that formats a Catalyst array, map or struct. It is not thread-safe. */
+  public static Function<Object, UTF8String> nestedJson(DataType type, ZoneId zone) {
     // By default, Spark omits NULL fields and the microseconds of timestamps.
     Map<String, String> options =
         Map.of(
@@ -275,14 +285,13 @@ public final class RowEncoder {
             scala.collection.immutable.Map.from(CollectionConverters.asScala(options)),
             type,
             Option.apply(zone.getId()));
-    return (row, i, out) -> string((UTF8String) json.evaluate(row.get(i, type)), out);
+    return value -> (UTF8String) json.evaluate(value);
   }
 
-  private ValueEncoder castToString(DataType type) {
+  /** Returns the function that formats the Catalyst values of a type that MySQL lacks. */
+  public static Function<Object, UTF8String> castToString(DataType type, ZoneId zone) {
     Option<String> zoneId = Option.apply(zone.getId());
-    return (row, i, out) -> {
-      Cast cast = new Cast(new Literal(row.get(i, type), type), DataTypes.StringType, zoneId);
-      string((UTF8String) cast.eval(null), out);
-    };
+    return value ->
+        (UTF8String) new Cast(new Literal(value, type), DataTypes.StringType, zoneId).eval(null);
   }
 }

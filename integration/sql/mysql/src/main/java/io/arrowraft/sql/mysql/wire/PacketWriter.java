@@ -34,6 +34,14 @@ public final class PacketWriter {
     this.sink = sink;
   }
 
+  /** Returns a writer that only builds byte strings, with {@link #begin} and {@link #take}. */
+  public static PacketWriter detached() {
+    return new PacketWriter(
+        (source, offset, length) -> {
+          throw new IOException("The writer has no connection");
+        });
+  }
+
   public int nextSequence() {
     return sequence;
   }
@@ -119,6 +127,11 @@ public final class PacketWriter {
       buffer[start + i] = (byte) (value >> (8 * i));
     }
     return this;
+  }
+
+  /** Writes the low bytes of an integer in big-endian order. */
+  public PacketWriter bigEndian(long value, int width) {
+    return integer(Long.reverseBytes(value) >>> (Long.SIZE - Byte.SIZE * width), width);
   }
 
   /** Writes an unsigned integer in one to nine bytes. */

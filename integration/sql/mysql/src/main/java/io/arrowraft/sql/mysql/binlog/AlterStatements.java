@@ -1,0 +1,191 @@
+package io.arrowraft.sql.mysql.binlog;
+
+import static io.arrowraft.sql.metadata.SqlQuoting.identifier;
+
+import io.arrowraft.sql.metadata.ColumnDescription;
+import io.arrowraft.sql.metadata.MySqlCreateTable;
+import io.arrowraft.sql.metadata.PortableTable;
+import io.arrowraft.sql.metadata.SqlQuoting;
+import io.arrowraft.sql.metadata.TableKey;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.TableConstraint;
+import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Derives the {@code ALTER TABLE} statements between two schemas that have the same name and id.
+ */
+final class AlterStatements {
+  private final MySqlCreateTable before;
+  private final MySqlCreateTable after;
+
+  // MySQL needs separate statements to reuse the name of a constraint, and to give the existing
+  // rows another value than a new column's default.
+  private final List<String> first = new ArrayList<>();
+  private final List<String> main = new ArrayList<>();
+  private final List<String> last = new ArrayList<>();
+
+  private AlterStatements(TableSchema before, TableSchema after) {
+    this.before = PortableTable.of(before);
+    this.after = PortableTable.of(after);
+  }
+
+  /** Returns no statement if only hidden parts of the schema have changed. */
+  static List<String> between(TableSchema before, TableSchema after) {
+    AlterStatements changes = new AlterStatements(before, after);
+    changes.columns();
+    changes.keys();
+    changes.constraints();
+    changes.options();
+    return Stream.of(changes.first, changes.main, changes.last)
+        .filter(clauses -> !clauses.isEmpty())
+        .map(
+            clauses -> "ALTER TABLE " + identifier(after.name()) + " " + String.join(", ", clauses))
+        .toList();
+  }
+
+  /** Returns whether the statements give the existing rows other values than they have here. */
+  static boolean needsCopy(TableSchema before, TableSchema after) {
+    return after.columns().stream()
+        .anyMatch(
+            column ->
+                before
+                    .columnById(column.id())
+                    .map(
+                        old ->
+                            !old.declared().equals(column.declared())
+                                && (old.type().isNested()
+                                    || (old.declared() instanceof TextType text && text.padded())))
+                    .orElseGet(
+                        () ->
+                            column.originDefault().isPresent() && !hasExactOrigin(after, column)));
+  }
+
+  /** MySQL prints six digits of a float. */
+  private static boolean hasExactOrigin(TableSchema table, Column added) {
+    Optional<String> text = origin(table, added).constantDefault();
+    return text.isPresent()
+        && (!(added.originDefault().orElseThrow() instanceof Float exact)
+            || exact.equals(Float.valueOf(text.get())));
+  }
+
+  /** Describes a new column with the value of the existing rows as its default. */
+  private static ColumnDescription origin(TableSchema table, Column added) {
+    return PortableTable.column(
+        table, added.withGenerator(Optional.empty()).withDefault(added.originDefault()));
+  }
+
+  private void columns() {
+    TableSchema old = before.table();
+    List<Column> columns = after.table().columns();
+    List<Long> order = new ArrayList<>();
+    for (Column column : old.columns()) {
+      if (after.table().columnById(column.id()).isPresent()) {
+        order.add(column.id());
+      } else {
+        main.add("DROP COLUMN " + identifier(column.name()));
+      }
+    }
+    for (int i = 0; i < columns.size(); i++) {
+      Column column = columns.get(i);
+      String position = "";
+      if (order.indexOf(column.id()) != i) {
+        order.remove(Long.valueOf(column.id()));
+        order.add(i, column.id());
+        position = i == 0 ? " FIRST" : " AFTER " + identifier(columns.get(i - 1).name());
+      }
+      String definition = definition(after.columns().get(i));
+      int former = old.indexOf(column.id());
+      if (former < 0) {
+        String initial = definition(origin(after.table(), column));
+        main.add("ADD COLUMN " + initial + position);
+        if (!initial.equals(definition)) {
+          last.add("MODIFY COLUMN " + definition);
+        }
+      } else if (!position.isEmpty()
+          || !definition.equals(definition(before.columns().get(former)))) {
+        main.add(
+            "CHANGE COLUMN "
+                + identifier(old.columns().get(former).name())
+                + " "
+                + definition
+                + position);
+      }
+    }
+  }
+
+  private static String definition(ColumnDescription column) {
+    return MySqlCreateTable.column(column, "");
+  }
+
+  private void keys() {
+    Map<String, TableKey> old = keysByContent(before);
+    Map<String, TableKey> current = keysByContent(after);
+    old.forEach(
+        (content, key) -> {
+          if (!current.containsKey(content)) {
+            main.add(
+                0, key.isPrimary() ? "DROP PRIMARY KEY" : "DROP INDEX " + identifier(key.name()));
+          }
+        });
+    current.forEach(
+        (content, key) -> {
+          if (!old.containsKey(content)) {
+            main.add("ADD " + after.key(key, SqlQuoting::identifier));
+          }
+        });
+  }
+
+  /** Uses the ids of the columns, so that renaming a column does not rebuild its indexes. */
+  private static Map<String, TableKey> keysByContent(MySqlCreateTable table) {
+    Map<String, TableKey> keys = new LinkedHashMap<>();
+    table
+        .keys()
+        .forEach(
+            key ->
+                keys.put(
+                    table.key(key, name -> "#" + table.table().column(name).orElseThrow().id()),
+                    key));
+    return keys;
+  }
+
+  private void constraints() {
+    before
+        .constraints()
+        .forEach(
+            (name, constraint) -> {
+              if (!isKept(name)) {
+                first.add(
+                    (constraint instanceof TableConstraint.Check
+                            ? "DROP CHECK "
+                            : "DROP FOREIGN KEY ")
+                        + identifier(name));
+              }
+            });
+    after.constraints().keySet().stream()
+        .filter(name -> !isKept(name))
+        .forEach(name -> last.add("ADD " + after.constraint(name)));
+  }
+
+  private boolean isKept(String constraint) {
+    return before.constraints().containsKey(constraint)
+        && after.constraints().containsKey(constraint)
+        && before.constraint(constraint).equals(after.constraint(constraint));
+  }
+
+  private void options() {
+    if (!before.collation().equals(after.collation())) {
+      main.add(MySqlCreateTable.collationClause(after.collation()));
+    }
+    String comment = after.table().properties().getOrDefault(TableSchema.COMMENT, "");
+    if (!comment.equals(before.table().properties().getOrDefault(TableSchema.COMMENT, ""))) {
+      main.add("COMMENT=" + SqlQuoting.string(comment));
+    }
+  }
+}

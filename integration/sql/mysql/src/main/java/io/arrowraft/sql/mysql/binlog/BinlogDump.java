@@ -1,0 +1,205 @@
+package io.arrowraft.sql.mysql.binlog;
+
+import io.arrowraft.kv.KvClient;
+import io.arrowraft.sql.binlog.BinlogFile;
+import io.arrowraft.sql.binlog.BinlogPosition;
+import io.arrowraft.sql.binlog.BinlogState;
+import io.arrowraft.sql.binlog.GtidSet;
+import io.arrowraft.sql.binlog.StoredBinlog;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.mysql.binlog.Events.Event;
+import io.arrowraft.sql.mysql.wire.PacketWriter;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.SessionState;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Sends the binlog to one consumer. */
+public final class BinlogDump {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final KvClient client;
+  private final SessionState session;
+  private final PacketWriter out;
+  private final BooleanSupplier aborted;
+  private final Events events = new Events();
+  private final long heartbeatNanos;
+  private long sentNanos = System.nanoTime();
+  private EventReader reader;
+
+  /** Creates a dump that ends when {@code aborted} becomes true. */
+  public BinlogDump(
+      KvClient client, SessionState session, PacketWriter out, BooleanSupplier aborted) {
+    this.client = client;
+    this.session = session;
+    this.out = out;
+    this.aborted = aborted;
+    this.heartbeatNanos =
+        option("heartbeat_period")
+            .filter(text -> text.matches("[0-9]{1,18}"))
+            .map(Long::parseLong)
+            .orElse(0L);
+  }
+
+  /** Consumers pass their options in user variables, which have an old and a new name. */
+  private Optional<String> option(String name) {
+    return Stream.of("@source_", "@master_")
+        .map(prefix -> session.variable(prefix + name).value())
+        .filter(Objects::nonNull)
+        .map(Object::toString)
+        .findFirst();
+  }
+
+  /** Returns at the end of the log, unless the request follows it. */
+  public void run(DumpRequest request) throws IOException {
+    String checksum =
+        option("binlog_checksum")
+            .orElseThrow(
+                () ->
+                    failure(
+                        "The events have checksums. Run SET @source_binlog_checksum = @@global.binlog_checksum first."));
+    StoredBinlog log = StoredBinlog.latest(client);
+    BinlogState state =
+        log.active()
+            .orElseThrow(() -> failure("The binlog is off. Run ALTER DATABASE ... BINLOG = ON."));
+    reader =
+        request
+            .executed()
+            .map(executed -> after(executed, log, state))
+            .orElseGet(() -> at(request, log, state));
+    // The first event precedes the format description, so it follows the consumer's choice.
+    announceFile(!checksum.equalsIgnoreCase("NONE"));
+    if (reader.offset() > BinlogPosition.FIRST_OFFSET) {
+      send(
+          events
+              .formatDescription()
+              .encode(log.reader().timestamp().physicalMillis() / 1000, 0, true));
+    }
+    stream(state.uuid(), request.executed().orElseGet(GtidSet::new), request.follows());
+  }
+
+  private static EventReader at(DumpRequest request, StoredBinlog log, BinlogState state) {
+    BinlogFile file =
+        log.files().stream()
+            .filter(each -> request.file().isEmpty() || each.name().equals(request.file()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    failure(
+                        "The binlog has no file '%.100s'. If it was purged, take a new snapshot.",
+                        request.file()));
+    Optional<BinlogFile> next = log.file(file.number() + 1);
+    long size = next.map(BinlogFile::previousSize).orElse(state.end().offset());
+    if (request.offset() < BinlogPosition.FIRST_OFFSET || request.offset() > size) {
+      throw EventReader.invalidOffset(file.number(), request.offset());
+    }
+    return request.offset() == size && next.isPresent()
+        ? new EventReader(log, state, next.get().number(), BinlogPosition.FIRST_OFFSET)
+        : new EventReader(log, state, file.number(), request.offset());
+  }
+
+  private static EventReader after(GtidSet executed, StoredBinlog log, BinlogState state) {
+    if (executed.last(state.uuid()) > state.end().transactions()) {
+      throw failure(
+          "The consumer has GTID %s:%d, which is not in the binlog. Take a new snapshot.",
+          state.uuid(), executed.last(state.uuid()));
+    }
+    long prefix = executed.prefix(state.uuid());
+    BinlogFile file =
+        log.files().stream()
+            .filter(each -> each.transactionsBefore() <= prefix)
+            .reduce((older, newer) -> newer)
+            .orElseThrow(
+                () ->
+                    failure(
+                        "The consumer needs GTID %s:%d, which has been purged. Take a new snapshot.",
+                        state.uuid(), prefix + 1));
+    return new EventReader(log, state, file.number(), BinlogPosition.FIRST_OFFSET);
+  }
+
+  private void stream(String uuid, GtidSet executed, boolean follows) throws IOException {
+    boolean skipping = false;
+    long reported = reader.offset();
+    while (!aborted.getAsBoolean()) {
+      if (!reader.hasNext()) {
+        if (!follows) {
+          return;
+        }
+        heartbeat(reader.offset(), reported != reader.offset());
+        reported = reader.offset();
+        out.flush();
+        LockSupport.parkNanos(POLL_NANOS);
+        session.user().require(Privilege.REPLICATION_SLAVE, null, null);
+        continue;
+      }
+      long start = reader.offset();
+      byte[] event = reader.next();
+      int type = Events.typeOf(event);
+      if (type == Events.GTID) {
+        session.user().require(Privilege.REPLICATION_SLAVE, null, null);
+        skipping = executed.contains(uuid, Events.numberOf(event));
+      } else if (type == Events.ROTATE) {
+        skipping = false;
+      }
+      if (skipping) {
+        heartbeat(reader.offset(), false);
+        continue;
+      }
+      // A replica derives its position from the lengths of the events that it receives.
+      if (start != reported && type != Events.ROTATE) {
+        heartbeat(start, true);
+      }
+      if (type == Events.GTID) {
+        byte[] first = reader.next();
+        requireNoGap(first, uuid + ":" + Events.numberOf(event));
+        send(event);
+        send(first);
+      } else {
+        requireNoGap(event, "the requested position");
+        send(event);
+      }
+      if (type == Events.ROTATE) {
+        announceFile(true);
+      }
+      reported = reader.offset();
+    }
+    throw SqlError.SESSION_CLOSED.exception("The session was closed or killed. Connect again.");
+  }
+
+  private void requireNoGap(byte[] event, String where) {
+    if (Events.typeOf(event) == Events.GAP) {
+      throw failure(
+          "The binlog has a gap at %s: %s. Take a new snapshot, or skip that GTID, which ends at %s:%d.",
+          where, Events.reasonOf(event), BinlogFile.nameOf(reader.file()), reader.offset());
+    }
+  }
+
+  private void announceFile(boolean checksum) throws IOException {
+    send(events.rotate(reader.file(), reader.offset(), Events.ARTIFICIAL).encode(0, 0, checksum));
+  }
+
+  /** Reports a position if that is required, or if the consumer's period has passed in silence. */
+  private void heartbeat(long offset, boolean required) throws IOException {
+    if (required || (heartbeatNanos > 0 && System.nanoTime() - sentNanos >= heartbeatNanos)) {
+      send(
+          new Event(Events.HEARTBEAT, 0, Events.utf8(BinlogFile.nameOf(reader.file())))
+              .encode(0, offset, true));
+      out.flush();
+    }
+  }
+
+  private void send(byte[] event) throws IOException {
+    out.begin().int1(0).bytes(event).end();
+    sentNanos = System.nanoTime();
+  }
+
+  private static SqlException failure(String format, Object... arguments) {
+    return SqlError.CANNOT_READ_BINLOG.exception(format, arguments);
+  }
+}
