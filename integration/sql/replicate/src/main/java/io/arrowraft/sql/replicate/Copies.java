@@ -126,10 +126,10 @@ final class Copies implements AutoCloseable {
               .flatMap(Set::stream)
               .forEach(
                   name ->
-                      tables.computeIfPresent(
+                      tables.compute(
                           name,
                           (same, table) ->
-                              table.phase() == Phase.COPYING
+                              table != null && table.phase() == Phase.COPYING
                                   ? table
                                   : ReplicaTable.copying(
                                       position(),
@@ -187,13 +187,17 @@ final class Copies implements AutoCloseable {
 
   private void accept(CopyRound.Group group) {
     Map<String, ReplicaTable> tables = new TreeMap<>(replication.tables());
+    if (group.tables().stream()
+        .map(copied -> tables.get(copied.name()))
+        .anyMatch(
+            wanted ->
+                wanted == null
+                    || wanted.phase() != Phase.COPYING
+                    || !group.snapshot().contains(wanted.since()))) {
+      return;
+    }
     for (CopiedTable copied : group.tables()) {
-      ReplicaTable wanted = tables.get(copied.name());
-      if (wanted == null
-          || wanted.phase() != Phase.COPYING
-          || !group.snapshot().contains(wanted.since())) {
-        continue;
-      } else if (copied.table() != null) {
+      if (copied.table() != null) {
         tables.put(copied.name(), ReplicaTable.staged(copied.table(), group.snapshot()));
       } else if (copied.problem() != null) {
         tables.put(copied.name(), ReplicaTable.failed(copied.problem()));

@@ -151,8 +151,7 @@ final class DdlReplay {
                 .filter(name -> !(conditional && isLive(name)))
                 .ifPresent(name -> create(name, conditional));
         case "ALTER" -> alterTable();
-        case "DROP" ->
-            in.commaSeparated(this::name).forEach(name -> name.ifPresent(tables::remove));
+        case "DROP" -> in.commaSeparated(this::name).forEach(name -> name.ifPresent(this::drop));
         default -> in.commaSeparated(this::renameNext);
       }
     }
@@ -216,6 +215,19 @@ final class DdlReplay {
 
   private SourceTable empty(SourceTable table) {
     return table.at(client.await(client.retrying(MetaCounter::takeTableId)));
+  }
+
+  /** A staged child can no longer catch up with the cascades that preceded the statement. */
+  private void drop(String name) {
+    tables.remove(name);
+    ReplicaTable.in(Phase.STAGED, tables)
+        .forEach(
+            (child, table) -> {
+              if (table.cascades().stream()
+                  .anyMatch(key -> key.parent().name().equalsIgnoreCase(name))) {
+                hide(child, "its parent was dropped");
+              }
+            });
   }
 
   private void create(String name, boolean conditional) {
