@@ -442,6 +442,7 @@ class ReplicationCasesIT {
     try (ReplicatedDatabase db = database(Kind.MYSQL)) {
       db.run(
           "CREATE TABLE old (id INT PRIMARY KEY) ENGINE = MyISAM",
+          "CREATE TABLE moods (mood ENUM('😀', 'none') PRIMARY KEY)",
           "CREATE TABLE parent (id INT PRIMARY KEY)",
           "CREATE TABLE child (p INT, FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE)",
           "CREATE TABLE t (id INT PRIMARY KEY) PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (9))",
@@ -454,6 +455,7 @@ class ReplicationCasesIT {
                 "GRANT RELOAD ON *.* TO '" + db.namespace + "'@'%';",
                 "SET PERSIST binlog_row_image = 'FULL';",
                 "ENGINE = InnoDB",
+                "a member of column mood",
                 "parent, which is not replicated")
             .hasMessageNotContaining(ReplicatedDatabase.PASSWORD);
       } finally {
@@ -462,7 +464,7 @@ class ReplicationCasesIT {
       assertThat(db.catalog()).isEmpty();
       db.run(
           "GRANT RELOAD ON *.* TO " + db.namespace, "ALTER USER " + db.namespace + " REQUIRE SSL");
-      db.exclude("par*", "child", "old");
+      db.exclude("par*", "child", "old", "moods");
       Optional<Path> authority = Optional.of(server(Kind.MYSQL).dataDirectory().resolve("ca.pem"));
       // The generated certificate has no host name.
       for (ReplicationOptions rejected :

@@ -84,14 +84,30 @@ public final class SourceSchemas implements AutoCloseable {
   public SourceTable describe(SourceServer server, String table, Set<String> widened) {
     try {
       String definition = server.definition(table);
-      return translating(
-          () -> create(table, SqlText.parse(definition), MysqlCollations.DEFAULT, widened, true));
+      return requireExactMembers(
+          translating(
+              () ->
+                  create(
+                      table, SqlText.parse(definition), MysqlCollations.DEFAULT, widened, true)));
     } catch (SourceException failure) {
       if (failure.errorNumber() == ACCESS_DENIED || failure.errorNumber() == NO_SUCH_TABLE) {
         throw new TableException("%s", failure.getMessage());
       }
       throw failure;
     }
+  }
+
+  /** The source shows a 4-byte character in a member as "?", and the binlog has only positions. */
+  private static SourceTable requireExactMembers(SourceTable table) {
+    for (Column column : table.schema().columns()) {
+      if (table.characterSets().getOrDefault(column.id(), "").matches("utf8mb4|utf16.*|utf32")
+          && DeclaredType.of(column).members().stream().anyMatch(member -> member.contains("?"))) {
+        throw new TableException(
+            "a member of column %s has a question mark, or a character that the source shows as one. Change the column to VARCHAR",
+            column.name());
+      }
+    }
+    return table;
   }
 
   /** Translates a {@code CREATE TABLE} of the binlog. */
