@@ -33,6 +33,20 @@ class PdRewritesTest {
   }
 
   @Test
+  void keepsRangesApartAfterGarbageCollectionHasPassedThem() {
+    pd.lead().bootstrap();
+    recordRewrite("a1", "a2");
+    recordRewrite("c1", "c2");
+    pd.loop.await(pd.leader.gc().advanceTo(pd.loop.await(pd.leader.timestamps().next(1))));
+
+    recordRewrite("e1", "e2");
+
+    assertThat(rewritesSince(pd, 0))
+        .hasSize(3)
+        .noneMatch(range -> range.contains(Bytes.ofUtf8("b")));
+  }
+
+  @Test
   void recoveryFromACopyWithoutTheLastRewriteCountsAsARewriteOfAllKeys() {
     pd.lead().bootstrap();
     StateCopy copy = StateCopies.of(pd.state, 1);

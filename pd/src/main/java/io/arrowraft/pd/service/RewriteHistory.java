@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The durable record of the key ranges in which other clients have imported versions or deleted all
  * versions. Change queries do not report these writes, so backups copy such ranges again. Each
- * entry is a setting. The entries that GC has passed are joined into one, which only the tables
- * that retain their changes need.
+ * entry is a setting. Tables that retain their changes also need the entries that GC has passed, so
+ * the oldest of those are joined instead of removed.
  */
 final class RewriteHistory {
   private static final String PREFIX = StateCopies.REWRITES;
@@ -137,8 +137,9 @@ final class RewriteHistory {
     }
     Map<String, String> changed = new TreeMap<>(Map.of(stored.name(), stored.value()));
     passed.sort(Comparator.comparingLong(Entry::timestamp).reversed());
-    passed.stream().skip(1).forEach(entry -> removed.add(entry.name()));
-    passed.stream().reduce(Entry::covering).ifPresent(all -> changed.put(all.name(), all.value()));
+    List<Entry> oldest = passed.stream().skip(ENTRIES_MAX - 1).toList();
+    oldest.stream().skip(1).forEach(entry -> removed.add(entry.name()));
+    oldest.stream().reduce(Entry::covering).ifPresent(all -> changed.put(all.name(), all.value()));
     return new PdCommand.ChangeSettings(changed, removed);
   }
 

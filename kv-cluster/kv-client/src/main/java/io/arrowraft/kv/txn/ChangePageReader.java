@@ -28,10 +28,12 @@ import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -79,7 +81,9 @@ final class ChangePageReader {
 
   CompletableFuture<ChangePage> page(ChangeRange range) {
     Optional<ChangeRange> left = Optional.of(range);
-    while (left.isPresent() && prefetched.containsKey(left.get().start())) {
+    while (left.isPresent()
+        && left.get().from().equals(range.upTo())
+        && prefetched.containsKey(left.get().start())) {
       Prefetched next = prefetched.remove(left.get().start());
       add(next.changes());
       left = after(next.region(), left.get());
@@ -152,6 +156,9 @@ final class ChangePageReader {
         .orElse(CompletableFuture.completedFuture(null))
         .thenCompose(
             loaded -> {
+              // Stale routes can repeat an id, but the response names a region only by its id.
+              Set<Long> ids = new HashSet<>();
+              regions.values().removeIf(region -> !ids.add(region.id()));
               Map<Long, Map<Bytes, Region>> byStore = new TreeMap<>();
               regions.forEach(
                   (start, region) ->

@@ -86,6 +86,9 @@ final class GcPass {
     }
   }
 
+  /** The region's record before a pass, with the term and applied index of its snapshot. */
+  private record Start(Retention retention, long term, long index) {}
+
   /** A key range that is collected up to one timestamp. */
   private record Part(KeyRange keys, long safePoint) {}
 
@@ -140,41 +143,41 @@ final class GcPass {
   CompletionStage<Void> run(
       RegionView region, long safePoint, List<RetainedRange> retained, boolean hasGarbage) {
     Run run = new Run(region, safePoint, retained);
-    return retain(run)
-        .thenCompose(
-            before ->
-                hasGarbage
-                    ? next(run, Parts.of(run, before), 0)
-                    : CompletableFuture.completedFuture(null));
-  }
-
-  /** Replicates the retained ranges if they have changed, and returns the previous record. */
-  private CompletionStage<Retention> retain(Run run) {
-    if (run.retained().isEmpty()) {
-      return CompletableFuture.completedFuture(Retention.getDefaultInstance());
-    }
-    record Found(Retention retention, long term, long index) {}
     return reads
         .read(
             run.request(time),
             InternalCall.INSTANCE,
             snapshot ->
-                new Found(
+                new Start(
                     Retentions.stored(snapshot.data(), snapshot.region()),
                     snapshot.term(),
                     snapshot.appliedIndex()))
         .thenCompose(
-            found ->
-                Retentions.granted(found.retention(), run.retained())
-                        .equals(found.retention().getRangesList())
-                    ? CompletableFuture.completedFuture(found.retention())
-                    : regions
-                        .collect(
-                            run.request(time),
-                            found.term(),
-                            new CollectStep(
-                                run.safePoint(), found.index(), List.of(), 0, run.retained()))
-                        .thenApply(applied -> found.retention()));
+            start -> {
+              Retention before = start.retention();
+              if (before.getRangesCount() > 0
+                  && Timestamps.isAfter(before.getCollected(), safePoint)) {
+                // Another leader has read the policy later, and this store must not undo that.
+                return CompletableFuture.completedFuture(null);
+              }
+              return retain(run, start)
+                  .thenCompose(
+                      applied ->
+                          hasGarbage
+                              ? next(run, Parts.of(run, before), 0)
+                              : CompletableFuture.completedFuture(null));
+            });
+  }
+
+  /** Replicates the retained ranges if they have changed. */
+  private CompletionStage<Void> retain(Run run, Start start) {
+    return Retentions.granted(start.retention(), run.retained())
+            .equals(start.retention().getRangesList())
+        ? CompletableFuture.completedFuture(null)
+        : regions.collect(
+            run.request(time),
+            start.term(),
+            new CollectStep(run.safePoint(), start.index(), List.of(), 0, run.retained()));
   }
 
   private CompletionStage<Void> next(Run run, Parts parts, long leftBefore) {

@@ -16,7 +16,7 @@ public interface RetentionPolicy {
   RetentionPolicy NONE = () -> CompletableFuture.completedFuture(List.of());
 
   /**
-   * How long the changes of a range are kept.
+   * The retention period of a range.
    *
    * @param keys unencoded keys; the ranges of two rules do not overlap
    */

@@ -99,8 +99,8 @@ final class ChangeQueries {
   }
 
   /**
-   * Reads those of the regions that are cheap to read. The response omits a region that fails, is
-   * locked, needs a scan or does not fit. The client learns the reason when it reads that region.
+   * Reads the regions that are cheap to read. The response omits a region that fails, is locked,
+   * needs a scan or does not fit. The client learns the reason when it reads that region.
    */
   CompletionStage<ScanChangesResponse> regions(
       Query query, List<RegionVersion> wanted, long bytesMax) {
