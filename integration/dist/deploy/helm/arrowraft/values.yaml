@@ -16,6 +16,9 @@ insecure: false
 # Whether two pods of one component may share a topology domain: "required" forbids it, "preferred" avoids it.
 antiAffinity: required
 topologyKey: kubernetes.io/hostname
+# The label of a pod that names its zone, such as topology.kubernetes.io/zone. The stores and SQL servers get its value
+# as their label "zone", and are spread over the zones.
+zoneLabel: ""
 
 pd:
   replicas: 3

@@ -69,6 +69,15 @@ spec:
       preferredDuringSchedulingIgnoredDuringExecution:
         {{- toYaml (list (dict "weight" 100 "podAffinityTerm" $term)) | nindent 8 }}
       {{- end }}
+  {{- with $all.zoneLabel }}
+  topologySpreadConstraints:
+    - maxSkew: 1
+      topologyKey: {{ quote . }}
+      whenUnsatisfiable: {{ $sql | ternary "ScheduleAnyway" "DoNotSchedule" }}
+      labelSelector:
+        matchLabels:
+          {{- include "arrowraft.labels" $ | nindent 10 }}
+  {{- end }}
   containers:
     - name: {{ .component }}
       image: "{{ $all.image.repository }}:{{ $own.imageTag | default $all.image.tag | default .root.Chart.AppVersion }}"
@@ -78,7 +87,14 @@ spec:
         {{- if not $all.tls.secretName }}
         - --insecure
         {{- end }}
+        {{- if and $all.zoneLabel (ne .component "pd") }}
+        - --labels=zone=$(ZONE)
+        {{- end }}
       env:
+        {{- with $all.zoneLabel }}
+        - name: ZONE
+          valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ . }}']"}}
+        {{- end }}
         {{- if not $sql }}
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}

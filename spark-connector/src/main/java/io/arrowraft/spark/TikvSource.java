@@ -122,7 +122,8 @@ public final class TikvSource
                     settings.getOrDefault(key + "." + ConnectorOption.CERT.key(), ""),
                     settings.getOrDefault(key + "." + ConnectorOption.KEY.key(), ""),
                     stallSeconds(settings.get(key + "." + ConnectorOption.STALL_SECONDS.key())),
-                    settings.getOrDefault(key + "." + ConnectorOption.ADDRESS_MAPPING.key(), "")));
+                    settings.getOrDefault(key + "." + ConnectorOption.ADDRESS_MAPPING.key(), ""),
+                    settings.getOrDefault(key + "." + ConnectorOption.ZONE.key(), "")));
           }
         });
     return known;

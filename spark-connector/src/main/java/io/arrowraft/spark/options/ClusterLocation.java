@@ -23,6 +23,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param key PEM file with the client's private key
  * @param stallSeconds how long an operation waits for an overloaded cluster without making progress
  * @param addressMapping see {@link AddressMapping#parse}
+ * @param zone the zone of a process that does not have the variable {@code ARROWRAFT_ZONE}
  */
 public record ClusterLocation(
     String pdAddresses,
@@ -30,18 +31,23 @@ public record ClusterLocation(
     String cert,
     String key,
     long stallSeconds,
-    String addressMapping)
+    String addressMapping,
+    String zone)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
   private static final long STALL_SECONDS_DEFAULT = stallSeconds(CaseInsensitiveStringMap.empty());
 
   public ClusterLocation(String pdAddresses, String ca, String cert, String key) {
-    this(pdAddresses, ca, cert, key, STALL_SECONDS_DEFAULT, "");
+    this(pdAddresses, ca, cert, key, STALL_SECONDS_DEFAULT, "", "");
   }
 
   public ClusterLocation withAddressMapping(String mapping) {
-    return new ClusterLocation(pdAddresses, ca, cert, key, stallSeconds, mapping);
+    return new ClusterLocation(pdAddresses, ca, cert, key, stallSeconds, mapping, zone);
+  }
+
+  public ClusterLocation withZone(String other) {
+    return new ClusterLocation(pdAddresses, ca, cert, key, stallSeconds, addressMapping, other);
   }
 
   /** Returns the configured stall timeout, or its default. */
@@ -56,7 +62,8 @@ public record ClusterLocation(
         ConnectorOption.CERT.text(options),
         ConnectorOption.KEY.text(options),
         stallSeconds(options),
-        ConnectorOption.ADDRESS_MAPPING.text(options));
+        ConnectorOption.ADDRESS_MAPPING.text(options),
+        ConnectorOption.ZONE.text(options));
   }
 
   /** Returns whether a catalog connected to {@code other} can serve requests for this location. */
@@ -66,13 +73,17 @@ public record ClusterLocation(
     return pdAddresses.equals(other.pdAddresses)
         && sameIdentity
         && (addressMapping.isEmpty() || addressMapping.equals(other.addressMapping))
+        && (zone.isEmpty() || zone.equals(other.zone))
         && (stallSeconds == STALL_SECONDS_DEFAULT || stallSeconds == other.stallSeconds);
   }
 
   /** Returns a name that is unique to this location, for use in a catalog name. */
   public String name() {
     String address = pdAddresses.replaceAll("[^A-Za-z0-9]", "_");
-    return ca.isEmpty() && addressMapping.isEmpty() && stallSeconds == STALL_SECONDS_DEFAULT
+    return ca.isEmpty()
+            && addressMapping.isEmpty()
+            && zone.isEmpty()
+            && stallSeconds == STALL_SECONDS_DEFAULT
         ? address
         : address + "_" + Integer.toHexString(hashCode());
   }
@@ -85,6 +96,7 @@ public record ClusterLocation(
     options.put(ConnectorOption.CERT.key(), cert);
     options.put(ConnectorOption.KEY.key(), key);
     options.put(ConnectorOption.ADDRESS_MAPPING.key(), addressMapping);
+    options.put(ConnectorOption.ZONE.key(), zone);
     options.put(
         ConnectorOption.STALL_SECONDS.key(),
         stallSeconds == STALL_SECONDS_DEFAULT ? "" : Long.toString(stallSeconds));
@@ -105,6 +117,7 @@ public record ClusterLocation(
     } catch (IllegalArgumentException malformed) {
       throw invalid(ConnectorOption.ADDRESS_MAPPING, malformed);
     }
+    plain = plain.withZone(System.getenv().getOrDefault("ARROWRAFT_ZONE", zone));
     plain = plain.withTimeouts(plain.timeouts().withStall(Duration.ofSeconds(stallSeconds)));
     try {
       return plain.withSecurity(

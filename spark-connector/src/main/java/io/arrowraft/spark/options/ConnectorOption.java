@@ -178,8 +178,8 @@ public enum ConnectorOption {
       Group.READ,
       oneOf("auto", "leader", "follower", "learner"),
       "auto",
-      "Which replicas serve scans. `auto` reads from a columnar learner, or from the"
-          + " leader if no learner is available, or from a follower that has the column chunks"
+      "Which replicas serve scans. `auto` reads from a columnar learner, else from a replica in the"
+          + " executor's `zone`, else from the leader, or from a follower that has the column chunks"
           + " that the leader lacks. `learner` fails instead of falling back to the leader."),
   FRESHNESS_MILLIS(
       "freshness.millis",
@@ -320,6 +320,13 @@ public enum ConnectorOption {
       null,
       "For a cluster behind NAT: comma-separated `ADVERTISED=REACHABLE` pairs of `host:port`"
           + " addresses or of hosts. The driver and the executors use the same mapping."),
+  ZONE(
+      "zone",
+      Group.CONNECTION,
+      TEXT,
+      null,
+      "The zone whose replicas scans prefer. The environment variable `ARROWRAFT_ZONE` overrides"
+          + " it, so that each executor can have its own."),
   CHANGES_START(
       "changes.start",
       Group.CHANGE_FEED,

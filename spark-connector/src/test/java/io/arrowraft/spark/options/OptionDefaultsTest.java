@@ -60,6 +60,7 @@ class OptionDefaultsTest {
           new Option("cert", "", "cert.pem"),
           new Option("key", "", "key.pem"),
           new Option("address.mapping", "", "a=b"),
+          new Option("zone", "", "a"),
           new Option("stream.sequence-column", null, "position"),
           new Option("stream.accept-batch", null, "1-00"),
           new Option("mergeSchema", "false", "true"),

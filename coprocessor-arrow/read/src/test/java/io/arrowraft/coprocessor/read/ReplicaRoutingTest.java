@@ -18,13 +18,14 @@ import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ReplicaRoutingTest {
   private static final long LEADER = 2;
 
   private final BufferAllocator allocator = new RootAllocator();
-  private final ScriptedStores stores = new ScriptedStores();
+  private ScriptedStores stores = new ScriptedStores();
   private ReadLimits limits = ReadLimits.defaults();
 
   @AfterEach
@@ -45,6 +46,32 @@ class ReplicaRoutingTest {
     assertThat(queriedStores(Replica.LEADER)).containsExactly(LEADER);
     assertThat(queriedStores(Replica.AUTO)).containsExactly(COLUMNAR);
     assertThat(stores.requests).allMatch(request -> request.getContext().getReplicaRead());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"z2, 2, 3", "z3, 3, 3", "z4, 4, 4", "elsewhere, 2, 3"})
+  void prefersReplicaInOwnZoneAndIsNotRedirected(String zone, long auto, long follower) {
+    stores.close();
+    stores = new ScriptedStores(zone);
+    stores.addPeers(3, PeerRole.Voter);
+    stores.chunkStore = 3;
+    if (zone.equals("z3") || zone.equals("z4")) {
+      stores.addPeers(4, PeerRole.Voter);
+    }
+
+    assertThat(queriedStores(Replica.AUTO)).containsExactly(auto);
+    assertThat(queriedStores(Replica.FOLLOWER)).containsExactly(follower);
+  }
+
+  @Test
+  void fallsBackToLeaderWhenReplicaInOwnZoneLags() {
+    stores.close();
+    stores = new ScriptedStores("z3");
+    stores.addPeers(3, PeerRole.Voter);
+    stores.addPeers(4, PeerRole.Voter);
+    stores.script.add(new ScriptedFailure(3, ScriptedFailure.Kind.BEHIND));
+
+    assertThat(queriedStores(Replica.AUTO)).containsExactly(3L, LEADER);
   }
 
   @Test

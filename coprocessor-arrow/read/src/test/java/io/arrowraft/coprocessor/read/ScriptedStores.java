@@ -118,6 +118,11 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
   volatile long chunkStore;
 
   ScriptedStores() {
+    this("");
+  }
+
+  /** Creates a client in a zone. Store N is in the zone zN. */
+  ScriptedStores(String zone) {
     regions.add(region(Bytes.EMPTY, Bytes.EMPTY, 1));
     Environment environment =
         new Environment(
@@ -132,7 +137,7 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
             loops.newLoop("client"),
             this,
             placementDriver(),
-            ClientOptions.of("pd:1"));
+            ClientOptions.of("pd:1").withZone(zone));
     calls = new CoprocessorCalls(regionCalls, new LockResolver(regionCalls));
   }
 
@@ -210,6 +215,7 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
         Store.newBuilder()
             .setId(id)
             .addLabels(engineOf(id))
+            .addLabels(StoreLabel.newBuilder().setKey("zone").setValue("z" + id))
             .setAddress("store-" + id + ":20160")
             .build());
   }

@@ -35,6 +35,7 @@ public final class SqlServerCommand implements Callable<Integer> {
                   SettingFlag.of("--pd", "HOST:PORT,...", SqlSettings.PD_ENDPOINTS),
                   SettingFlag.of(
                       "--address-mapping", "ADVERTISED=REACHABLE,...", SqlSettings.ADDRESS_MAPPING),
+                  SettingFlag.of("--labels", "KEY=VALUE,...", SqlSettings.LABELS),
                   SettingFlag.of("--host", "HOST", SqlSettings.HOST),
                   SettingFlag.of("--port", "PORT", SqlSettings.MYSQL_PORT),
                   SettingFlag.of("--flight-port", "PORT", SqlSettings.FLIGHT_PORT),

@@ -65,7 +65,7 @@ class ClientOptionsReferenceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {LostResponsePolicy.class, ReadPreference.Replica.class})
+  @ValueSource(classes = {LostResponsePolicy.class, ReadPreference.class})
   void enumValuesAreUpToDate(Class<? extends Enum<?>> type) throws IOException {
     SourceComments comments = new SourceComments(MODULE, type);
     List<List<String>> rows =

@@ -3,6 +3,7 @@ package io.arrowraft.sql;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
+import io.arrowraft.pd.client.ZoneLabel;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.sql.account.SqlAccounts;
@@ -60,6 +61,7 @@ public final class SqlEngine implements AutoCloseable {
                 settings.get(SqlSettings.CA_PATH),
                 settings.get(TlsSettings.CERT_PATH),
                 settings.get(TlsSettings.KEY_PATH))
+            .withZone(ZoneLabel.of(settings.get(SqlSettings.LABELS)))
             .withAddressMapping(String.join(",", settings.get(SqlSettings.ADDRESS_MAPPING)));
     // DDL uses the connector's client, and is fast only if that client also holds the schema
     // leases.

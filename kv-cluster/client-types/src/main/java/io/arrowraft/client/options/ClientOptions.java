@@ -14,6 +14,8 @@ import java.util.Objects;
  * @param pdAddresses {@code host:port} of one or more members of the placement driver
  * @param lostResponses how to handle a raw write whose response was lost
  * @param reads which replicas serve reads
+ * @param zone the client's zone, as in the stores' label {@code zone}; empty by default. Scans
+ *     prefer the replicas in this zone, and so do stale reads and {@link ReadPreference#NEAREST}
  * @param batchedCommands whether requests to the same store share a stream (TiKV's BatchCommands);
  *     if false, each request is a unary call
  * @param priority priority of this client's requests at a store, relative to other clients. Use low
@@ -37,6 +39,7 @@ public record ClientOptions(
     CommitModes commits,
     LostResponsePolicy lostResponses,
     ReadPreference reads,
+    String zone,
     boolean batchedCommands,
     Priority priority,
     boolean waitsForBusyStores,
@@ -66,6 +69,7 @@ public record ClientOptions(
     Objects.requireNonNull(commits, "commits");
     Objects.requireNonNull(lostResponses, "lostResponses");
     Objects.requireNonNull(reads, "reads");
+    Objects.requireNonNull(zone, "zone");
     Objects.requireNonNull(priority, "priority");
     Objects.requireNonNull(security, "security");
     addressMapping = new AddressMapping(addressMapping).entries();
@@ -84,7 +88,8 @@ public record ClientOptions(
         Limits.defaults(),
         CommitModes.twoPhase(),
         LostResponsePolicy.SURFACE,
-        ReadPreference.leader(),
+        ReadPreference.LEADER,
+        "",
         true,
         Priority.NORMAL,
         false,

@@ -150,7 +150,9 @@ public final class CoprocessorCalls {
             .setTp(request.type())
             .setFreshnessBoundMs(request.routing().freshnessBound().toMillis())
             .setAcceptRedirect(
-                request.routing().replica() == ReplicaRouting.Replica.AUTO && !target.replicaRead())
+                request.routing().replica() == ReplicaRouting.Replica.AUTO
+                    && !target.replicaRead()
+                    && calls.options().zone().isEmpty())
             .setData(Wire.of(request.plan()))
             .setStartTs(request.readTimestamp().value());
     for (KeyRange range : target.ranges()) {

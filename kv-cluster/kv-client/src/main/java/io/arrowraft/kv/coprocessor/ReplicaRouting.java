@@ -19,8 +19,8 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
   /** The type of replica to send requests to. */
   public enum Replica {
     /**
-     * A columnar learner, falling back to the leader if there is none or it is down or lagging. A
-     * leader without column chunks redirects a scan to a follower that has them.
+     * A columnar learner, else a replica in the client's zone, else the leader. For a client
+     * without a zone, a leader without column chunks redirects a scan to a follower that has them.
      */
     AUTO,
     /** Always the leader. */

@@ -5,6 +5,7 @@ import io.arrowraft.kv.region.Region;
 import io.arrowraft.kv.region.RegionCalls;
 import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.pd.client.ColumnarLabel;
+import io.arrowraft.pd.client.ZoneLabel;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import java.time.Duration;
@@ -17,14 +18,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Selects the replica that executes a region's plans. All clients choose the same replica among
- * equivalent ones (rendezvous hashing), so that only one replica builds column chunks. A replica
- * that has failed is temporarily avoided. Confined to the client's event loop.
+ * Selects the replica that executes a region's plans. All clients of a zone choose the same replica
+ * among equivalent ones (rendezvous hashing), so that only one replica builds column chunks. A
+ * replica that has failed is temporarily avoided. Confined to the client's event loop.
  */
 final class ReplicaSelector {
   private static final Duration AVOID_AFTER_FAILURE = Duration.ofSeconds(5);
 
   private final RegionCalls calls;
+  private final String zone;
 
   // Time of the last failure, by id. Expired entries are removed when a new failure is recorded.
   private final Map<Long, Long> failedStores = new TreeMap<>();
@@ -32,6 +34,7 @@ final class ReplicaSelector {
 
   ReplicaSelector(RegionCalls calls) {
     this.calls = calls;
+    this.zone = calls.options().zone();
   }
 
   /**
@@ -39,12 +42,40 @@ final class ReplicaSelector {
    * none.
    */
   CompletableFuture<Optional<Peer>> select(Region region, Replica wanted, Backoff backoff) {
-    return switch (wanted) {
-      case LEADER -> CompletableFuture.completedFuture(Optional.of(region.leader()));
-      case FOLLOWER -> CompletableFuture.completedFuture(bestOrLeader(region, followers(region)));
-      case AUTO -> learners(region, backoff).thenApply(learners -> bestOrLeader(region, learners));
-      case LEARNER -> learners(region, backoff).thenApply(learners -> best(region, learners));
-    };
+    if (wanted == Replica.LEADER) {
+      return CompletableFuture.completedFuture(Optional.of(region.leader()));
+    }
+    return lookUpLabels(region, backoff)
+        .thenApply(
+            known ->
+                switch (wanted) {
+                  case LEARNER -> best(region, learners(region));
+                  case FOLLOWER -> healthy(region, followers(region)).or(() -> leader(region));
+                  default -> healthy(region, learners(region)).or(() -> nearestVoter(region));
+                });
+  }
+
+  /** Without a zone, only the labels of learners matter. */
+  private CompletableFuture<Void> lookUpLabels(Region region, Backoff backoff) {
+    return CompletableFuture.allOf(
+        region.peers().stream()
+            .filter(peer -> !zone.isEmpty() || peer.getRole() == PeerRole.Learner)
+            .map(peer -> calls.storeAddress(peer.getStoreId(), backoff))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private Optional<Peer> nearestVoter(Region region) {
+    return isNear(region.leader())
+        ? leader(region)
+        : healthy(region, followers(region)).filter(this::isNear).or(() -> leader(region));
+  }
+
+  private static Optional<Peer> leader(Region region) {
+    return Optional.of(region.leader());
+  }
+
+  private boolean isNear(Peer peer) {
+    return zone.isEmpty() || zone.equals(ZoneLabel.of(calls.storeLabels(peer.getStoreId())));
   }
 
   /** Records that a store did not respond. */
@@ -68,27 +99,23 @@ final class ReplicaSelector {
    * Returns the learners on columnar stores. Learners on other stores are future voters and are
    * excluded.
    */
-  private CompletableFuture<List<Peer>> learners(Region region, Backoff backoff) {
-    List<Peer> learners =
-        region.peers().stream().filter(peer -> peer.getRole() == PeerRole.Learner).toList();
-    return CompletableFuture.allOf(
-            learners.stream()
-                .map(peer -> calls.storeAddress(peer.getStoreId(), backoff))
-                .toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            known ->
-                learners.stream()
-                    .filter(peer -> ColumnarLabel.isIn(calls.storeLabels(peer.getStoreId())))
-                    .toList());
+  private List<Peer> learners(Region region) {
+    return region.peers().stream()
+        .filter(peer -> peer.getRole() == PeerRole.Learner)
+        .filter(peer -> ColumnarLabel.isIn(calls.storeLabels(peer.getStoreId())))
+        .toList();
   }
 
-  private Optional<Peer> bestOrLeader(Region region, List<Peer> peers) {
-    return best(region, peers).filter(this::isHealthy).or(() -> Optional.of(region.leader()));
+  private Optional<Peer> healthy(Region region, List<Peer> peers) {
+    return best(region, peers).filter(this::isHealthy);
   }
 
   private Optional<Peer> best(Region region, List<Peer> peers) {
     return peers.stream()
-        .max(Comparator.comparing(this::isHealthy).thenComparingLong(peer -> weight(region, peer)));
+        .max(
+            Comparator.comparing(this::isHealthy)
+                .thenComparing(this::isNear)
+                .thenComparingLong(peer -> weight(region, peer)));
   }
 
   private static long weight(Region region, Peer peer) {

@@ -52,7 +52,7 @@ final class RegionRequestSender {
     this.rpc = rpc;
     this.cache = cache;
     this.stores = new StoreAddressCache(loop, placement.pd());
-    this.replicas = new ReplicaChoice(options.reads(), stores);
+    this.replicas = new ReplicaChoice(options.reads(), options.zone(), stores);
     this.placement = placement;
     this.options = options;
     this.time = time;

@@ -2,6 +2,7 @@ package io.arrowraft.kv.region;
 
 import io.arrowraft.client.options.ReadPreference;
 import io.arrowraft.pd.client.ColumnarLabel;
+import io.arrowraft.pd.client.ZoneLabel;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
 import java.util.ArrayList;
@@ -12,27 +13,26 @@ import java.util.concurrent.CompletableFuture;
 /** Chooses the replica of a region that a read is sent to. Confined to the client's event loop. */
 final class ReplicaChoice {
   private final ReadPreference preference;
-  private final Map<String, String> own;
+  private final String zone;
   private final StoreAddressCache stores;
   private int turn;
 
-  ReplicaChoice(ReadPreference preference, StoreAddressCache stores) {
+  ReplicaChoice(ReadPreference preference, String zone, StoreAddressCache stores) {
     this.preference = preference;
-    this.own = preference.labels();
+    this.zone = zone;
     this.stores = stores;
   }
 
   /** Returns whether reads are sent only to leaders. */
   boolean isLeaderOnly() {
-    return preference.replica() == ReadPreference.Replica.LEADER;
+    return preference == ReadPreference.LEADER;
   }
 
   /**
-   * Chooses a replica. Never fails: a store whose lookup fails is treated as having no matching
-   * labels.
+   * Chooses a replica. Never fails: a store whose lookup fails is treated as being in another zone.
    */
   CompletableFuture<Peer> choose(Region region) {
-    return switch (preference.replica()) {
+    return switch (preference) {
       case LEADER -> CompletableFuture.completedFuture(region.leader());
       case FOLLOWER -> CompletableFuture.completedFuture(follower(region));
       case NEAREST -> nearest(region);
@@ -57,29 +57,14 @@ final class ReplicaChoice {
   }
 
   private Peer nearestOfKnown(Region region) {
-    List<Peer> best = new ArrayList<>();
-    int maxShared = -1;
-    for (Peer peer : region.peers()) {
-      Map<String, String> labels = stores.labels(peer.getStoreId());
-      // A columnar store ranks below every other store.
-      int shared = ColumnarLabel.isIn(labels) ? -1 : shared(labels);
-      if (shared > maxShared) {
-        best.clear();
-        maxShared = shared;
-      }
-      if (shared == maxShared) {
-        best.add(peer);
-      }
-    }
-    boolean leaderIsNear = best.stream().anyMatch(peer -> peer.getId() == region.leader().getId());
-    return leaderIsNear ? region.leader() : best.get(Math.floorMod(turn++, best.size()));
+    List<Peer> near = region.peers().stream().filter(this::isNear).toList();
+    return near.isEmpty() || isNear(region.leader())
+        ? region.leader()
+        : near.get(Math.floorMod(turn++, near.size()));
   }
 
-  private int shared(Map<String, String> labels) {
-    int shared = 0;
-    for (Map.Entry<String, String> label : own.entrySet()) {
-      shared += label.getValue().equals(labels.get(label.getKey())) ? 1 : 0;
-    }
-    return shared;
+  private boolean isNear(Peer peer) {
+    Map<String, String> labels = stores.labels(peer.getStoreId());
+    return ZoneLabel.of(labels).equals(zone) && !ColumnarLabel.isIn(labels);
   }
 }

@@ -11,7 +11,6 @@ import io.arrowraft.kv.fake.FakeCluster.Fault;
 import io.arrowraft.kv.fake.VirtualWorld;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.errorpb.ReadIndexNotReady;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ReadPreferenceTest {
@@ -20,7 +19,7 @@ class ReadPreferenceTest {
 
   @Test
   void readsOnlyFromLeaderWithLeaderPreference() {
-    KvClient client = client(ReadPreference.leader());
+    KvClient client = client(ReadPreference.LEADER);
     write(client);
 
     assertThat(read(client)).isEqualTo(value());
@@ -29,7 +28,7 @@ class ReadPreferenceTest {
 
   @Test
   void readsFromFollowersInRoundRobinOrder() {
-    KvClient client = client(ReadPreference.followers());
+    KvClient client = client(ReadPreference.FOLLOWER);
     write(client);
 
     for (int i = 0; i < 4; i++) {
@@ -40,8 +39,8 @@ class ReadPreferenceTest {
   }
 
   @Test
-  void readsFromReplicaWithMatchingLabels() {
-    KvClient client = client(ReadPreference.nearest(Map.of("zone", "z3")));
+  void readsFromReplicaInOwnZone() {
+    KvClient client = nearest("z3");
     write(client);
 
     read(client);
@@ -52,7 +51,7 @@ class ReadPreferenceTest {
 
   @Test
   void prefersLeaderAmongEquallyNearReplicas() {
-    KvClient client = client(ReadPreference.nearest(Map.of("zone", "elsewhere")));
+    KvClient client = nearest("elsewhere");
     write(client);
 
     read(client);
@@ -62,7 +61,7 @@ class ReadPreferenceTest {
 
   @Test
   void fallsBackToLeaderWhenReplicaRejectsRead() {
-    KvClient client = client(ReadPreference.followers());
+    KvClient client = client(ReadPreference.FOLLOWER);
     write(client);
     cluster.regionError(
         "RawGet",
@@ -76,7 +75,7 @@ class ReadPreferenceTest {
 
   @Test
   void fallsBackToLeaderWhenReplicaStoreIsDown() {
-    KvClient client = client(ReadPreference.nearest(Map.of("zone", "z2")));
+    KvClient client = nearest("z2");
     write(client);
     cluster.stop(2);
 
@@ -85,12 +84,17 @@ class ReadPreferenceTest {
 
   @Test
   void fallsBackToLeaderWhenReplicaResponseIsLost() {
-    KvClient client = client(ReadPreference.followers());
+    KvClient client = client(ReadPreference.FOLLOWER);
     write(client);
     cluster.fault("RawGet", Fault.LOSE_ANSWER);
 
     assertThat(read(client)).isEqualTo(value());
     assertThat(cluster.replicaReads()).containsExactly(2L);
+  }
+
+  private KvClient nearest(String zone) {
+    return cluster.client(
+        ClientOptions.of(FakeCluster.PD_ADDRESS).withReads(ReadPreference.NEAREST).withZone(zone));
   }
 
   private KvClient client(ReadPreference reads) {

@@ -10,6 +10,7 @@ import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.runtime.rpc.AddressMapping;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** The settings of an SQL server. */
 public final class SqlSettings {
@@ -29,6 +30,12 @@ public final class SqlSettings {
 
   public static final Setting<String> HOST =
       Setting.string("host", SharedDefaults.HOST).description("Address to listen on.");
+
+  public static final Setting<Map<String, String>> LABELS =
+      Setting.labels("labels")
+          .description(
+              "Labels that describe the server's location, such as zone=a. Scans and stale reads"
+                  + " prefer the stores with the same label zone.");
 
   public static final Setting<String> CA_PATH = TlsSettings.caPath("security.ca-path");
 

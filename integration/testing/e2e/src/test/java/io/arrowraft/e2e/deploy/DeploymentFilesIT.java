@@ -87,6 +87,21 @@ class DeploymentFilesIT {
   }
 
   @Test
+  void chartPassesThePodsZoneToStoresAndSqlServers() throws IOException {
+    List<JsonNode> chart = DeploymentFiles.chart(MINIMAL + ",zoneLabel=where");
+
+    for (JsonNode pods :
+        List.of(
+            DeploymentFiles.resource(chart, "StatefulSet", "db-store"),
+            DeploymentFiles.resource(chart, "Deployment", "db-sql"))) {
+      assertThat(pods.findValue("args").toString()).contains("--labels=zone=$(ZONE)");
+      assertThat(pods.findValuesAsText("fieldPath")).contains("metadata.labels['where']");
+      assertThat(pods.findValue("topologySpreadConstraints").at("/0/labelSelector/matchLabels"))
+          .isEqualTo(pods.at("/spec/template/metadata/labels"));
+    }
+  }
+
+  @Test
   void composeFileMountsFilesThatExist() throws IOException {
     JsonNode services = DeploymentFiles.compose(directory.resolve("password")).get("services");
 

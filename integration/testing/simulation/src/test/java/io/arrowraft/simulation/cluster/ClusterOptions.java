@@ -73,6 +73,7 @@ public record ClusterOptions(
             new Timeouts(requestTimeout, operationTimeout, Duration.ofSeconds(1), operationTimeout))
         .withCommits(kinds.of(kinds.commits(), client))
         .withReads(kinds.of(kinds.reads(), client))
+        .withZone("z" + client % SimulatedCluster.ZONES)
         .withLostResponses(kinds.of(kinds.lostResponses(), client))
         .withLocks(new LockTimes(lockTtl, lockTtl.multipliedBy(4), lockTtl.multipliedBy(2)));
   }

@@ -5,7 +5,6 @@ import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.client.options.ReadPreference;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -29,7 +28,7 @@ public record SimulatedClientModes(
   public static SimulatedClientModes uniform(boolean early) {
     return new SimulatedClientModes(
         List.of(early ? CommitModes.early() : CommitModes.twoPhase()),
-        List.of(ReadPreference.leader()),
+        List.of(ReadPreference.LEADER),
         List.of(LostResponsePolicy.REPEAT));
   }
 
@@ -42,7 +41,7 @@ public record SimulatedClientModes(
     List<LostResponsePolicy> lostResponses = new ArrayList<>();
     for (int i = 0; i < DRAWN; i++) {
       commits.add(early ? drawnCommits(random) : CommitModes.twoPhase());
-      reads.add(fromReplicas ? drawnReads(random) : ReadPreference.leader());
+      reads.add(fromReplicas ? drawnReads(random) : ReadPreference.LEADER);
       lostResponses.add(
           random.nextBoolean() ? LostResponsePolicy.REPEAT : LostResponsePolicy.SURFACE);
     }
@@ -66,10 +65,9 @@ public record SimulatedClientModes(
 
   private static ReadPreference drawnReads(RandomGenerator random) {
     return switch (random.nextInt(4)) {
-      case 0 -> ReadPreference.leader();
-      case 1 ->
-          ReadPreference.nearest(Map.of("zone", "z" + random.nextInt(SimulatedCluster.ZONES)));
-      default -> ReadPreference.followers();
+      case 0 -> ReadPreference.LEADER;
+      case 1 -> ReadPreference.NEAREST;
+      default -> ReadPreference.FOLLOWER;
     };
   }
 
