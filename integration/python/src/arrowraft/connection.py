@@ -81,7 +81,7 @@ def connect(
         if error.status_code != AdbcStatusCode.IO:
             raise
         raise OperationalError(
-            f"Cannot connect to an SQL server at {address}. Start one with `arrowraft up`, or "
+            f"Cannot connect to an SQL server at {address}. Check that it is running, and "
             f"check the address of its Flight SQL port and the TLS options. {error}",
             status_code=error.status_code,
         ) from None

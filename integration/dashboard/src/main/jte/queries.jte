@@ -35,9 +35,12 @@
           <td class="number">${Formats.count(query.total(QueryRow.Scan::rowsFromRows))}</td>
           <td class="number">${Formats.count(query.total(QueryRow.Scan::rowsReturned))}</td>
           <td class="number">
-            @if(view.mayCancel() && !query.state().equals("cancelled"))
-              <button class="${query.runningTasks() > 0 ? "bad" : "muted"}" hx-post="${PageRoute.url("/queries/" + query.id() + "/cancel")}" hx-target="#cancel-result"
-                      hx-confirm="Cancel query ${query.id()}? If it is still running, it fails with an error.">Cancel</button>
+            @if(view.mayCancel() && query.runningTasks() > 0)
+              <button class="bad" hx-post="${PageRoute.url("/queries/" + query.id() + "/cancel")}" hx-target="#cancel-result"
+                      hx-confirm="Cancel query ${query.id()}? It fails with an error.">Cancel</button>
+            @elseif(view.mayCancel() && query.state().equals("finished") && !view.selection().filter().query().isEmpty())
+              <button class="muted" hx-post="${PageRoute.url("/queries/" + query.id() + "/cancel")}" hx-target="#cancel-result"
+                      hx-confirm="Reject further tasks of query ${query.id()}? If it is between two stages, it fails with an error.">Reject further tasks</button>
             @endif
           </td>
         </tr>

@@ -17,7 +17,7 @@
   @template.tile("Size", bound + Formats.bytes(usage.bytes()), "of one replica")
   @template.tile("Rows", bound + Formats.count(usage.rows()), "including old versions")
   @template.tile("Regions", String.valueOf(usage.regions()), usage.hotRegions() + " hot")
-  @template.tile("Requests per second", Formats.count(usage.readsPerSecond() + usage.writesPerSecond()), Formats.count(usage.writesPerSecond()) + " writes")
+  @template.tile("Keys read per second", Formats.count(table.traffic().keysReadPerSecond()), Formats.count(table.traffic().keysWrittenPerSecond()) + " written")
   @template.tile("Column chunks", Formats.bytes(table.chunks().bytes()), Formats.count(table.chunks().changedRows()) + " changed rows")
 </div>
 <div class="columns">
@@ -54,7 +54,7 @@
   </section>
 </div>
 <section class="card">
-  <h2>Regions <small>Hot regions (by bytes, keys or requests) first, then in key order</small></h2>
+  <h2>Regions <small>Hot regions (by bytes, keys or requests) first, then in key order. The values include other tables in the same region.</small></h2>
   <table>
     <tr>
       <th>Region</th><th>Starts at</th><th>Leader</th><th class="number">Size</th><th class="number">Reads/s</th><th class="number">Writes/s</th>

@@ -18,7 +18,7 @@
     <table>
       <tr>
         <th>Table</th><th class="number">Size</th><th class="number">Rows</th><th class="number">Indexes</th><th class="number">Regions</th>
-        <th class="number">Reads/s</th><th class="number">Writes/s</th><th class="number">Column chunks</th><th class="number">Changed rows</th>
+        <th class="number">Keys read/s</th><th class="number">Keys written/s</th><th class="number">Column chunks</th><th class="number">Changed rows</th>
       </tr>
       @for(TablesView.TableRow table : view.tables().items())
         !{String bound = table.usage().shared() ? "≤ " : "";}
@@ -31,8 +31,8 @@
           <td class="number">${bound}${Formats.count(table.usage().rows())}</td>
           <td class="number">${table.known() ? String.valueOf(table.indexes()) : "–"}</td>
           <td class="number">${table.usage().regions()}</td>
-          <td class="number">${Formats.count(table.usage().readsPerSecond())}</td>
-          <td class="number">${Formats.count(table.usage().writesPerSecond())}</td>
+          <td class="number">${Formats.count(table.traffic().keysReadPerSecond())}</td>
+          <td class="number">${Formats.count(table.traffic().keysWrittenPerSecond())}</td>
           <td class="number">${Formats.bytes(table.chunks().chunks() == 0 ? null : table.chunks().bytes())}</td>
           <td class="number">${Formats.count(table.chunks().chunks() == 0 ? null : table.chunks().changedRows())}</td>
         </tr>

@@ -86,6 +86,7 @@ spec:
         {{- toYaml .args | nindent 8 }}
         {{- if not $all.tls.secretName }}
         - --insecure
+        - --set=security.http-hosts={{ include "arrowraft.name" . }},{{ include "arrowraft.name" . }}.{{ .root.Release.Namespace }},{{ include "arrowraft.domain" . }},{{ include "arrowraft.domain" . }}.cluster.local
         {{- end }}
         {{- if and $all.zoneLabel (ne .component "pd") }}
         - --labels=zone=$(ZONE)

@@ -21,7 +21,7 @@ def test_environment_has_no_pyspark():
 def test_reports_that_no_server_listens():
     with socket.socket() as unused:
         unused.bind(("127.0.0.1", 0))
-        with pytest.raises(OperationalError, match="Start one with `arrowraft up`"):
+        with pytest.raises(OperationalError, match="Check that it is running"):
             arrowraft.connect(f"127.0.0.1:{unused.getsockname()[1]}")
     with pytest.raises(ValueError, match="host:port"):
         arrowraft.connect("grpc://localhost:4001")

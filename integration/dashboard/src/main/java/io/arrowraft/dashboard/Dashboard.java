@@ -24,8 +24,9 @@ public final class Dashboard {
     pages.add(new OverviewPage(sources, history).page());
     pages.add(new StoresPage(sources, history).page());
 
-    pages.add(new HeatMapPage(sources).page());
-    pages.addAll(new TablePages(sources).pages());
+    HeatMapPage heat = new HeatMapPage(sources);
+    pages.add(heat.page());
+    pages.addAll(new TablePages(sources, heat).pages());
     pages.addAll(new ActivityPages(sources).pages());
 
     pages.add(new JobsPage(sources).page());

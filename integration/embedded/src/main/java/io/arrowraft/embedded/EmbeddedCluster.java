@@ -21,6 +21,7 @@ import io.arrowraft.pd.settings.RuleJson;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.OpenResources;
@@ -233,7 +234,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             () ->
                 new IllegalStateException(
                     "The placement rule for columnar learners was not set within "
-                        + RULE_TIMEOUT
+                        + Durations.format(RULE_TIMEOUT)
                         + "."));
     if (response.status() != HttpURLConnection.HTTP_OK) {
       throw new IllegalStateException(

@@ -58,20 +58,6 @@ public final class Quantities {
     return toLong(millis).map(Duration::ofMillis);
   }
 
-  /** Formats a duration, omitting units that are zero: 90 minutes is {@code 1h30m}. */
-  public static String formatDuration(Duration duration) {
-    String text =
-        part(duration.toHours(), "h")
-            + part(duration.toMinutesPart(), "m")
-            + part(duration.toSecondsPart(), "s")
-            + part(duration.toMillisPart(), "ms");
-    return text.isEmpty() ? "0s" : text;
-  }
-
-  private static String part(long amount, String unit) {
-    return amount == 0 ? "" : amount + unit;
-  }
-
   private static Optional<Long> toLong(BigDecimal number) {
     return number.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0
         ? Optional.empty()

@@ -1,5 +1,6 @@
 package io.arrowraft.config;
 
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
@@ -39,7 +40,7 @@ record SettingType<T>(
           "duration",
           "a duration, such as 500ms, 10s or 1h30m",
           Quantities::parseDuration,
-          Quantities::formatDuration);
+          Durations::format);
 
   static final SettingType<Integer> INTEGER =
       ordered("integer", "a whole number, such as 8", SettingType::parseInteger, String::valueOf);

@@ -55,6 +55,13 @@ public final class TlsSettings {
               "Allow listening without TLS on an address that other machines can reach. Every"
                   + " process that can connect can then read and change all data.");
 
+  public static final Setting<List<String>> HTTP_HOSTS =
+      Setting.list("security.http-hosts")
+          .description(
+              "Host names under which the dashboard and the HTTP API are served without TLS, besides"
+                  + " IP addresses, `localhost` and the node's own host. Other names are rejected to"
+                  + " prevent DNS rebinding.");
+
   private TlsSettings() {}
 
   /** Declares the path of the CA certificate. */
@@ -82,7 +89,8 @@ public final class TlsSettings {
             values.get(MONITOR_NAMES),
             !values.get(CERT_OPTIONAL),
             values.get(CLIENT_PERMISSIONS).stream().map(Effect::parse).toList()),
-        values.get(INSECURE));
+        values.get(INSECURE),
+        values.get(HTTP_HOSTS));
   }
 
   /**

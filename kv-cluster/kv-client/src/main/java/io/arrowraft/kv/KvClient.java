@@ -30,6 +30,7 @@ import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.RpcPdClient;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.WorkerPool;
@@ -268,7 +269,7 @@ public class KvClient implements AutoCloseable {
         timeout ->
             new RoutingException(
                 ErrorCode.REGION_UNAVAILABLE,
-                "Timed out after " + timeout + " waiting for the result."));
+                "Timed out after " + Durations.format(timeout) + " waiting for the result."));
   }
 
   /**
@@ -293,7 +294,7 @@ public class KvClient implements AutoCloseable {
     return new OutcomeUnknownException(
         ErrorCode.OUTCOME_UNKNOWN,
         "Timed out after "
-            + timeout
+            + Durations.format(timeout)
             + " waiting for the result. The operation was not cancelled and may still complete.");
   }
 

@@ -1,6 +1,7 @@
 package io.arrowraft.raft;
 
 import io.arrowraft.raft.transport.RaftEnvelope;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public final class MultiRaft {
           || mailboxBytesMax < 1) {
         throw new IllegalArgumentException(
             "The tick interval and mailbox limits must be positive: "
-                + tickInterval
+                + Durations.format(tickInterval)
                 + ", "
                 + mailboxMax
                 + ", "

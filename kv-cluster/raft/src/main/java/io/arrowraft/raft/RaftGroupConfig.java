@@ -1,6 +1,7 @@
 package io.arrowraft.raft;
 
 import io.arrowraft.raft.core.RaftOptions;
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -35,14 +36,15 @@ public record RaftGroupConfig(
     Objects.requireNonNull(raft, "raft");
     Duration electionTimeoutMin = tickInterval.multipliedBy(raft.electionTicks() - 1L);
     if (tickInterval.isZero() || tickInterval.isNegative()) {
-      throw new IllegalArgumentException("tickInterval must be positive: " + tickInterval);
+      throw new IllegalArgumentException(
+          "tickInterval must be positive: " + Durations.format(tickInterval));
     }
     if (leaseDuration.isNegative() || leaseDuration.compareTo(electionTimeoutMin) >= 0) {
       throw new IllegalArgumentException(
           "leaseDuration must be shorter than the minimum election timeout: "
-              + leaseDuration
+              + Durations.format(leaseDuration)
               + " is not shorter than "
-              + electionTimeoutMin);
+              + Durations.format(electionTimeoutMin));
     }
     if (readTicksMax < 1
         || proposalsMax < 1
@@ -86,7 +88,7 @@ public record RaftGroupConfig(
     if (!isSafeElection(tickInterval, electionTicks)) {
       throw new IllegalArgumentException(
           "An election timeout of %d ticks of %s is shorter than the default."
-              .formatted(electionTicks, tickInterval));
+              .formatted(electionTicks, Durations.format(tickInterval)));
     }
     return withTicks(tickInterval, electionTicks, heartbeatTicks)
         .withLease(defaults().leaseDuration());

@@ -14,6 +14,7 @@ import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.ServiceSafePointRecord;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -125,7 +126,7 @@ final class GcRoutes {
           if (gap > SKIP_MAX.toMillis() && !forced) {
             throw new IllegalArgumentException(
                 "The requested timestamp is %s ahead of the current one. To confirm, add \"force-use-larger\":true to the request."
-                    .formatted(Duration.ofMillis(gap)));
+                    .formatted(Durations.format(Duration.ofMillis(gap))));
           }
           return leader.timestamps().skipTo(to);
         },

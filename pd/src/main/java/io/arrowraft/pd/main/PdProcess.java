@@ -11,6 +11,7 @@ import io.arrowraft.rpc.grpc.NodeGauges;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.TaskFailures;
@@ -106,7 +107,7 @@ public final class PdProcess implements AutoCloseable {
               () ->
                   new IllegalStateException(
                       "The placement driver is not serving after "
-                          + timeout
+                          + Durations.format(timeout)
                           + ". "
                           + (driver.notServingReason().isEmpty()
                               ? "Check that a majority of its members are running."
@@ -204,7 +205,12 @@ public final class PdProcess implements AutoCloseable {
     RaftLogEngine log = new RaftLogEngine(logEngine, loops.newLoop("raft-log"), faults);
     log.measure(telemetry.meters());
     GrpcTransportOptions transport =
-        GrpcTransportOptions.defaults().withSecurity(config.security());
+        GrpcTransportOptions.defaults()
+            .withSecurity(
+                config
+                    .security()
+                    .plusHttpHosts(
+                        config.host(), config.settings().get(PdSettings.ADVERTISE_HOST)));
     GrpcRpcClient client = opened.add(new GrpcRpcClient(config.name(), transport));
     driver =
         new PlacementDriver(
@@ -228,6 +234,8 @@ public final class PdProcess implements AutoCloseable {
         STOP_TIMEOUT,
         () ->
             new IllegalStateException(
-                "The placement driver did not stop within " + STOP_TIMEOUT + "."));
+                "The placement driver did not stop within "
+                    + Durations.format(STOP_TIMEOUT)
+                    + "."));
   }
 }

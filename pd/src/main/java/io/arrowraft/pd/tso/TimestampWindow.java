@@ -1,5 +1,6 @@
 package io.arrowraft.pd.tso;
 
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 
 /**
@@ -12,21 +13,22 @@ import java.time.Duration;
 public record TimestampWindow(Duration ahead, Duration refill, Duration tick) {
   public TimestampWindow {
     if (tick.isNegative() || tick.isZero()) {
-      throw new IllegalArgumentException("The timestamp tick must be positive, but is " + tick);
+      throw new IllegalArgumentException(
+          "The timestamp tick must be positive, but is " + Durations.format(tick));
     }
     if (refill.compareTo(tick.multipliedBy(2)) < 0) {
       throw new IllegalArgumentException(
           "The timestamp window must be renewed at least two ticks before it ends: refill "
-              + refill
+              + Durations.format(refill)
               + ", tick "
-              + tick);
+              + Durations.format(tick));
     }
     if (ahead.compareTo(refill.multipliedBy(2)) < 0) {
       throw new IllegalArgumentException(
           "The timestamp window must be at least twice its renewal threshold: ahead "
-              + ahead
+              + Durations.format(ahead)
               + ", refill "
-              + refill);
+              + Durations.format(refill));
     }
   }
 

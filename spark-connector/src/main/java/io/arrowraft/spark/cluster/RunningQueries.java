@@ -1,5 +1,6 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.spark.cluster.connection.SharedClients;
@@ -181,7 +182,7 @@ public final class RunningQueries extends SparkListener {
                     TikvException.of(
                         TikvException.Code.NO_PLACEMENT_DRIVER,
                         "Timed out after "
-                            + REGISTRATION_TIMEOUT
+                            + Durations.format(REGISTRATION_TIMEOUT)
                             + " while registering a service safe point for the query. Check that"
                             + " the placement driver is reachable.")));
     if (SQLExecution.getQueryExecution(query.get().executionId()) == null) {

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.read;
 
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.spark.read.columnar.ScanMetric;
 import java.time.Duration;
 import java.util.Arrays;
@@ -156,10 +157,7 @@ final class ScanMetrics {
 
     @Override
     public String aggregateTaskMetrics(long[] values) {
-      return Duration.ofMillis(Arrays.stream(values).sum())
-          .toString()
-          .substring(2)
-          .toLowerCase(Locale.ROOT);
+      return Durations.format(Duration.ofMillis(Arrays.stream(values).sum()));
     }
   }
 

@@ -13,6 +13,7 @@ import io.arrowraft.kv.coprocessor.CoprocessorRequest;
 import io.arrowraft.kv.coprocessor.RegionRanges;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.proto.coprocessor.Request;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import java.time.Duration;
 import java.util.HashSet;
@@ -95,7 +96,7 @@ final class BuildSideSender {
                   "Failed to send the build side of a join to "
                       + transfer.store()
                       + " within "
-                      + timeout));
+                      + Durations.format(timeout)));
       return;
     }
     try {

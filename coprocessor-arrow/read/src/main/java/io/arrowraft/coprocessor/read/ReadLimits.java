@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.read;
 
+import io.arrowraft.runtime.Durations;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
@@ -41,7 +42,8 @@ public record ReadLimits(
               + heldBytesMax);
     }
     if (batchTimeout.isNegative() || batchTimeout.isZero()) {
-      throw new IllegalArgumentException("batchTimeout must be positive but is " + batchTimeout);
+      throw new IllegalArgumentException(
+          "batchTimeout must be positive but is " + Durations.format(batchTimeout));
     }
   }
 

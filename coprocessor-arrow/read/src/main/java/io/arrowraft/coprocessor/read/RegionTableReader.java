@@ -15,6 +15,7 @@ import io.arrowraft.kv.txn.PassableLocks;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -331,7 +332,8 @@ final class RegionTableReader implements TableReader {
         timeout,
         () ->
             new ReadFailedException(
-                Code.TIMED_OUT, "Failed to locate the regions to read within " + timeout));
+                Code.TIMED_OUT,
+                "Failed to locate the regions to read within " + Durations.format(timeout)));
   }
 
   @Override

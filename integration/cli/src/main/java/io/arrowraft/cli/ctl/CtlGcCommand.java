@@ -3,6 +3,7 @@ package io.arrowraft.cli.ctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -91,7 +92,7 @@ final class CtlGcCommand implements Callable<Integer> {
         ahead == 0
             ? "older reads are rejected"
             : "AHEAD by "
-                + Duration.ofSeconds(ahead)
+                + Durations.format(Duration.ofSeconds(ahead))
                 + ": all transactions fail; run `ctl gc overtake`");
     row(
         table,

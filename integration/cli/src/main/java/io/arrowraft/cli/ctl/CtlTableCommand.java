@@ -111,8 +111,8 @@ final class CtlTableCommand implements Callable<Integer> {
             "INDEXES",
             "REGIONS",
             "HOT",
-            "READS/S",
-            "WRITES/S",
+            "READ KEYS/S",
+            "WRITE KEYS/S",
             "CHUNKS",
             "CHANGED ROWS");
     for (JsonNode table : tables) {
@@ -125,8 +125,8 @@ final class CtlTableCommand implements Callable<Integer> {
           table.path("indexes"),
           usage.path("regions"),
           usage.path("hot_regions"),
-          count(usage, "reads_per_second"),
-          count(usage, "writes_per_second"),
+          count(table.path("traffic"), "keys_read_per_second"),
+          count(table.path("traffic"), "keys_written_per_second"),
           bytes(table.path("chunks")),
           table.at("/chunks/changed_rows"));
     }

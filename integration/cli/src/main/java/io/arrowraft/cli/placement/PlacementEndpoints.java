@@ -135,7 +135,7 @@ public final class PlacementEndpoints {
     }
     if (response == null) {
       throw new IllegalStateException(
-          "Cannot connect to a placement driver at %s. Start a cluster with `arrowraft up`, or specify its address with --pd."
+          "Cannot connect to a placement driver at %s. Check that the cluster is running, or specify its address with --pd."
               .formatted(String.join(", ", unreachable)));
     }
     return response;

@@ -8,6 +8,7 @@ import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.Transactions;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class QuickstartTransfers implements AutoCloseable {
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
             "Only %d of %d transfers committed within %s."
-                .formatted(committed.sum(), count, TIMEOUT));
+                .formatted(committed.sum(), count, Durations.format(TIMEOUT)));
       }
       LockSupport.parkNanos(1_000_000);
     }

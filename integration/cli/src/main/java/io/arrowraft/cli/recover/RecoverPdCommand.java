@@ -7,6 +7,7 @@ import io.arrowraft.pd.rebuild.ClusterSurvey;
 import io.arrowraft.pd.rebuild.RebuildPlan;
 import io.arrowraft.pd.state.PdState;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.threads.Blocking;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -149,6 +150,8 @@ final class RecoverPdCommand implements Callable<Integer> {
     return Blocking.await(
         result,
         TIMEOUT,
-        () -> new IllegalStateException("The stores did not respond within " + TIMEOUT + "."));
+        () ->
+            new IllegalStateException(
+                "The stores did not respond within " + Durations.format(TIMEOUT) + "."));
   }
 }

@@ -118,8 +118,8 @@ public final class SqlConnection implements AutoCloseable {
       rejected |= reason instanceof ConnectException;
     }
     if (rejected) {
-      return ("No SQL server is listening on %s. Start one with `arrowraft up` or `arrowraft"
-              + " sql-server`, or specify its address with --host and --port.")
+      return ("No SQL server is listening on %s. Check that it is running, or specify"
+              + " its address with --host and --port.")
           .formatted(server.address());
     }
     return ("Cannot connect to the SQL server at %s: %s. Check that this is its Flight SQL port"

@@ -146,7 +146,7 @@ class SqlShellIT {
     Outcome absent = sql(unused, "-e", "SELECT 1");
     Outcome plain = sql("--tls", "-e", "SELECT 1");
     Outcome denied = sql("--user=unknown", "-e", "SELECT 1");
-    assertThat(absent.err()).contains("No SQL server is listening", "arrowraft up");
+    assertThat(absent.err()).contains("No SQL server is listening", "--host");
     assertThat(plain.err()).contains("that it uses TLS");
     assertThat(denied.err()).contains("ERROR 1045");
     assertThat(List.of(absent, plain, denied)).allMatch(outcome -> outcome.code() == 3);

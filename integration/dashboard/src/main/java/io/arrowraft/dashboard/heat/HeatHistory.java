@@ -1,5 +1,6 @@
 package io.arrowraft.dashboard.heat;
 
+import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.state.NotLeaderException;
@@ -37,6 +38,7 @@ final class HeatHistory {
   /** How long after an interval's end the stores are queried. It allows for differing clocks. */
   private static final long DELAY_MILLIS = 1000;
 
+  private static final Duration RECENT = Duration.ofSeconds(30);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final RpcMethod<ListTrafficRequest, ListTrafficResponse> LIST =
       RpcMethods.of(ActivityGrpc.getListTrafficMethod());
@@ -150,6 +152,15 @@ final class HeatHistory {
   /** Returns the ranges of the column that starts at a time. */
   List<HeatRange> column(HeatWindow window, long startMillis) {
     return columns.get(window).getOrDefault(startMillis, List.of());
+  }
+
+  List<TableTraffic> recentTraffic(KeyLabels labels) {
+    return TableTraffic.of(
+        columns.get(FINEST).subMap(endMillis - RECENT.toMillis(), endMillis).values().stream()
+            .flatMap(List::stream)
+            .toList(),
+        RECENT,
+        labels);
   }
 
   /** Returns the stores that did not respond in the last round. */

@@ -14,8 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The page Heat map. */
@@ -79,6 +81,12 @@ public final class HeatMapPage {
     this.sources = sources;
     this.history = new HeatHistory(sources.time().wallMillis());
     history.collectFrom(sources);
+  }
+
+  /** Returns the average traffic of the last 30 seconds, by the name of each table that has any. */
+  public Map<String, TableTraffic> recentTraffic(KeyLabels labels) {
+    return history.recentTraffic(labels).stream()
+        .collect(Collectors.toMap(TableTraffic::table, traffic -> traffic));
   }
 
   public PageRoute page() {

@@ -1,5 +1,6 @@
 package io.arrowraft.dashboard.tables;
 
+import io.arrowraft.dashboard.heat.HeatMapPage;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.PageException;
 import io.arrowraft.dashboard.page.PageRequest;
@@ -32,9 +33,11 @@ import java.util.concurrent.CompletableFuture;
 /** Builds the views of the Tables page and of the page of each table. */
 public final class TablePages {
   private final DashboardSources sources;
+  private final HeatMapPage heat;
   private final StoreFanOut<ListChunksRequest, ListChunksResponse> stores;
 
-  public TablePages(DashboardSources sources) {
+  public TablePages(DashboardSources sources, HeatMapPage heat) {
+    this.heat = heat;
     this.sources = sources;
     this.stores = new StoreFanOut<>(sources, RpcMethods.of(StoreReportsGrpc.getListChunksMethod()));
   }
@@ -57,13 +60,13 @@ public final class TablePages {
                         catalog, (chunks, tables) -> list(request, cluster, tables, chunks)));
   }
 
-  private static TablesView list(
+  private TablesView list(
       PageRequest request,
       ClusterStatus cluster,
       Observed<KeyLabels> catalog,
       Map<Long, Observed<ListChunksResponse>> chunks) {
     KeyLabels labels = catalog.orElse(KeyLabels.NONE);
-    TableRegions regions = new TableRegions(cluster, catalog.value());
+    TableRegions regions = new TableRegions(cluster, catalog.value(), heat.recentTraffic(labels));
     String filter = request.parameter("name");
     List<TablesView.TableRow> rows =
         regions.tableIds().stream()
@@ -105,7 +108,7 @@ public final class TablePages {
                             "The catalog is unavailable: "
                                 + catalog.staleness().reason()
                                 + ". Retry later."));
-    TableRegions regions = new TableRegions(cluster, labels);
+    TableRegions regions = new TableRegions(cluster, labels, heat.recentTraffic(labels));
     List<TableRegions.Located> ordered =
         regions.of(table.tableId()).stream()
             .sorted(Comparator.comparing(each -> !regions.isHot(each.region())))
@@ -160,6 +163,7 @@ public final class TablePages {
         table.isPresent(),
         table.map(known -> known.indexes().size()).orElse(0),
         regions.usage(id),
+        regions.traffic(id),
         sum(summaries(id, chunks)));
   }
 

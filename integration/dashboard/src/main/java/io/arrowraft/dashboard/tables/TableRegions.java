@@ -1,5 +1,6 @@
 package io.arrowraft.dashboard.tables;
 
+import io.arrowraft.dashboard.heat.TableTraffic;
 import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.flow.HotRegion;
@@ -22,6 +23,7 @@ final class TableRegions {
   record Located(RegionInfo region, KeyRange range) {}
 
   private final KeyLabels labels;
+  private final Map<String, TableTraffic> traffic;
   private final Map<Long, Set<Long>> storesWithHotReads = new TreeMap<>();
   private final Set<Long> hotWrites = new TreeSet<>();
   private final Map<Long, List<Located>> byTable = new TreeMap<>();
@@ -33,7 +35,8 @@ final class TableRegions {
    * @param labels null if the catalog is unavailable; a region then belongs to the table in whose
    *     keys it starts
    */
-  TableRegions(ClusterStatus cluster, KeyLabels labels) {
+  TableRegions(ClusterStatus cluster, KeyLabels labels, Map<String, TableTraffic> traffic) {
+    this.traffic = traffic;
     this.labels = labels == null ? KeyLabels.NONE : labels;
     for (HotRegion hot : cluster.hotReads()) {
       storesWithHotReads.computeIfAbsent(hot.regionId(), id -> new TreeSet<>()).add(hot.storeId());
@@ -74,6 +77,12 @@ final class TableRegions {
             .anyMatch(store -> store != region.leaderStore() || readRate(region) > 0);
   }
 
+  /** Returns a table's own traffic. The counters of a region include all tables that share it. */
+  TableTraffic traffic(long tableId) {
+    String name = labels.tableName(tableId);
+    return traffic.getOrDefault(name, new TableTraffic(name, 0, 0, 0));
+  }
+
   /** Estimates a whole table. Rows are the keys of its regions, without the index entries. */
   TablesView.Usage usage(long tableId) {
     KeyRange rows = TableKeys.tableRange(tableId);
@@ -90,6 +99,7 @@ final class TableRegions {
       }
     }
     return sum(
+        tableId,
         of(tableId),
         count,
         of(tableId).stream().anyMatch(each -> sharedRegions.contains(each.region().id())));
@@ -101,22 +111,25 @@ final class TableRegions {
     List<Located> regions =
         of(table.tableId()).stream().filter(each -> overlaps(each, range)).toList();
     return sum(
+        table.tableId(),
         regions,
         regions.stream().mapToLong(each -> each.region().approximateKeys()).sum(),
         regions.stream()
             .anyMatch(each -> !index.name().equals(labels.of(each.range(), false).index())));
   }
 
-  private TablesView.Usage sum(List<Located> located, long rows, boolean shared) {
+  private TablesView.Usage sum(long tableId, List<Located> located, long rows, boolean shared) {
+    boolean active = traffic.containsKey(labels.tableName(tableId));
     List<RegionInfo> regions = located.stream().map(Located::region).toList();
     return new TablesView.Usage(
         regions.size(),
-        (int) regions.stream().filter(this::isHot).count(),
+        (int)
+            regions.stream()
+                .filter(each -> isHot(each) && (active || !sharedRegions.contains(each.id())))
+                .count(),
         regions.stream().mapToLong(RegionInfo::approximateBytes).sum(),
         rows,
-        shared,
-        regions.stream().mapToDouble(TableRegions::readRate).sum(),
-        regions.stream().mapToDouble(TableRegions::writeRate).sum());
+        shared);
   }
 
   static double readRate(RegionInfo region) {

@@ -1,5 +1,6 @@
 package io.arrowraft.dashboard.tables;
 
+import io.arrowraft.dashboard.heat.TableTraffic;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.Observed;
 import java.util.Map;
@@ -22,7 +23,13 @@ public record TablesView(
    * @param known whether it is in the catalog; if not, it is named by its id
    */
   public record TableRow(
-      long id, String name, boolean known, int indexes, Usage usage, Chunks chunks) {}
+      long id,
+      String name,
+      boolean known,
+      int indexes,
+      Usage usage,
+      TableTraffic traffic,
+      Chunks chunks) {}
 
   /**
    * Estimates for the regions that overlap a key range. Sizes are those of one replica, and include
@@ -30,14 +37,7 @@ public record TablesView(
    *
    * @param shared whether the estimates include other data in the same regions
    */
-  public record Usage(
-      int regions,
-      int hotRegions,
-      long bytes,
-      long rows,
-      boolean shared,
-      double readsPerSecond,
-      double writesPerSecond) {}
+  public record Usage(int regions, int hotRegions, long bytes, long rows, boolean shared) {}
 
   /**
    * Column chunks, summed over the replicas that have them.

@@ -75,8 +75,11 @@ class ActivityPagesTest {
     assertThat(query.path("duration_millis").asLong()).isEqualTo(4000);
     assertThat(query.at("/scans/0/rows_from_chunks").asLong()).isEqualTo(1 + 2 + 3);
 
+    assertThat(cluster.get("/dashboard/queries").body()).contains("/cancel");
+
     cluster.stores.set(2, FakePlacement.store(3, false));
 
+    assertThat(cluster.get("/dashboard/queries").body()).doesNotContain("/cancel");
     JsonNode view = cluster.json("/dashboard/queries");
     assertThat(view.at("/queries/items/0/state").asText()).isEqualTo("finished");
     assertThat(view.at("/queries/items/0/scans/0/rows_from_chunks").asLong()).isEqualTo(1 + 2);

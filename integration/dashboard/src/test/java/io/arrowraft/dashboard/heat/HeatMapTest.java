@@ -64,6 +64,19 @@ class HeatMapTest {
   }
 
   @Test
+  void recentTrafficSeparatesTablesAndExpires() {
+    TrafficInterval.Builder interval = TrafficInterval.newBuilder().setStartMs(START);
+    interval.addRanges(region(7, 0).setKeysRead(60)).addRanges(region(8, 0).setKeysWritten(30));
+    history.add(List.of(interval.build()), END);
+    assertThat(history.recentTraffic(KeyLabels.NONE))
+        .containsExactly(
+            new TableTraffic("table 7", 2, 0, 0), new TableTraffic("table 8", 0, 1, 0));
+
+    history.add(List.of(), END + 30_000);
+    assertThat(history.recentTraffic(KeyLabels.NONE)).isEmpty();
+  }
+
+  @Test
   void attributesTrafficToTablesWithTheIdsThatTheCatalogAllocates() {
     long first = MetaCounter.TIDB_IDS_MAX + 1;
     history.add(

@@ -1,5 +1,6 @@
 package io.arrowraft.backup.job;
 
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.table.TableName;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public record BackupOptions(
     if (hold.isNegative() || fileBytes < 1) {
       throw new IllegalArgumentException(
           "hold must not be negative and fileBytes must be positive, but they are "
-              + hold
+              + Durations.format(hold)
               + " and "
               + fileBytes
               + ".");

@@ -6,6 +6,7 @@ import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.CommitFence;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.runtime.Durations;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -35,7 +36,8 @@ public final class LeaseFence implements CommitFence {
     return CompletableFuture.failedFuture(
         new TransactionAbortedException(
             ErrorCode.SCHEMA_CHANGED,
-            "A schema change step exceeded the schema lease of " + SchemaLease.LENGTH));
+            "A schema change step exceeded the schema lease of "
+                + Durations.format(SchemaLease.LENGTH)));
   }
 
   @Override

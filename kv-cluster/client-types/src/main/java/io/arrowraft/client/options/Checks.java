@@ -1,5 +1,6 @@
 package io.arrowraft.client.options;
 
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 
 /** Validation helpers whose error messages include the name of the option. */
@@ -8,7 +9,8 @@ final class Checks {
 
   static void positive(String name, Duration value) {
     if (value.isZero() || value.isNegative()) {
-      throw new IllegalArgumentException(name + " must be positive, but was " + value);
+      throw new IllegalArgumentException(
+          name + " must be positive, but was " + Durations.format(value));
     }
   }
 
@@ -21,7 +23,14 @@ final class Checks {
   static void ordered(String lowName, Duration low, String highName, Duration high) {
     if (low.compareTo(high) > 0) {
       throw new IllegalArgumentException(
-          lowName + " (" + low + ") must not exceed " + highName + " (" + high + ")");
+          lowName
+              + " ("
+              + Durations.format(low)
+              + ") must not exceed "
+              + highName
+              + " ("
+              + Durations.format(high)
+              + ")");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.client.options;
 
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +31,10 @@ public record LockWaitPolicy(Optional<Duration> timeout, boolean skipLocked) {
     Objects.requireNonNull(timeout, "timeout");
     if (timeout.filter(wait -> wait.isNegative() || wait.compareTo(TIMEOUT_MAX) > 0).isPresent()) {
       throw new IllegalArgumentException(
-          "A lock timeout must be between 0 and " + TIMEOUT_MAX + ", but was " + timeout.get());
+          "A lock timeout must be between 0 and "
+              + Durations.format(TIMEOUT_MAX)
+              + ", but was "
+              + Durations.format(timeout.get()));
     }
     if (skipLocked && timeout.filter(Duration::isZero).isEmpty()) {
       throw new IllegalArgumentException("skipLocked requires a timeout of zero");

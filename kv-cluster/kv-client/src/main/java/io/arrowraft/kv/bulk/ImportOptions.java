@@ -1,5 +1,6 @@
 package io.arrowraft.kv.bulk;
 
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.SharedDefaults;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,8 @@ public record ImportOptions(
               + sortBytes);
     }
     if (sliceTimeout.isNegative() || sliceTimeout.isZero()) {
-      throw new IllegalArgumentException("sliceTimeout must be positive: " + sliceTimeout);
+      throw new IllegalArgumentException(
+          "sliceTimeout must be positive: " + Durations.format(sliceTimeout));
     }
   }
 

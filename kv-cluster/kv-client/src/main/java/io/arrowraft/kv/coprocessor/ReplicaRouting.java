@@ -1,5 +1,6 @@
 package io.arrowraft.kv.coprocessor;
 
+import io.arrowraft.runtime.Durations;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.Objects;
@@ -38,7 +39,7 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
     Objects.requireNonNull(replica, "replica");
     if (freshnessBound.toMillis() < 1) {
       throw new IllegalArgumentException(
-          "freshnessBound must be at least 1 ms, but was " + freshnessBound);
+          "freshnessBound must be at least 1 ms, but was " + Durations.format(freshnessBound));
     }
   }
 

@@ -34,6 +34,7 @@ import io.arrowraft.proto.kvrpcpb.RawGetKeyTTLResponse;
 import io.arrowraft.proto.kvrpcpb.RawScanRequest;
 import io.arrowraft.proto.kvrpcpb.RawScanResponse;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -135,7 +136,8 @@ public final class AsyncRawClient {
           if (ttl.toSeconds() < 1 || ttl.toNanosPart() != 0) {
             throw new InvalidRequestException(
                 ErrorCode.REQUEST_REFUSED,
-                "The TTL must be a whole number of seconds and at least 1 second, but was " + ttl);
+                "The TTL must be a whole number of seconds and at least 1 second, but was "
+                    + Durations.format(ttl));
           }
           KeyValue pair = new KeyValue(rules.key(key), rules.value(value));
           return asWrite(new CoalescedPuts(calls).alone(pair, ttl.toSeconds(), backoff), backoff);

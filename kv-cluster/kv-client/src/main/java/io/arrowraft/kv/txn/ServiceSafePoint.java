@@ -5,6 +5,7 @@ import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.pd.client.PdClient;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.Timer;
 import java.time.Duration;
@@ -92,7 +93,7 @@ public final class ServiceSafePoint implements AutoCloseable {
     if (timeToLive.compareTo(Duration.ofSeconds(RENEWALS_PER_TTL)) < 0) {
       throw new IllegalArgumentException(
           "The TTL of a service safe point must be at least %s seconds, but is %s."
-              .formatted(RENEWALS_PER_TTL, timeToLive));
+              .formatted(RENEWALS_PER_TTL, Durations.format(timeToLive)));
     }
     return pd.updateServiceSafePoint(service, timeToLive, timestamp)
         .thenApply(
@@ -156,7 +157,7 @@ public final class ServiceSafePoint implements AutoCloseable {
       LOG.warn(
           "Releasing a service safe point at its maximum lifetime: service={}, lifetime={}",
           service,
-          maxLifetime);
+          Durations.format(maxLifetime));
       lost = true;
       close();
     }

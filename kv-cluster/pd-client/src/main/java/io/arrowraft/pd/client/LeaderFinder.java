@@ -285,7 +285,7 @@ final class LeaderFinder {
       found.completeExceptionally(
           new PdException(
               PdException.Code.UNREACHABLE,
-              "No placement driver is reachable at %s. Check the address and that the cluster is running (`./arrowraft up` starts one). Failures: [%s]"
+              "No placement driver is reachable at %s. Check the address and that the cluster is running. Failures: [%s]"
                   .formatted(String.join(", ", queried), String.join("; ", failures))));
     }
   }

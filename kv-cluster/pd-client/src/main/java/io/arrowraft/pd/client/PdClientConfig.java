@@ -1,5 +1,6 @@
 package io.arrowraft.pd.client;
 
+import io.arrowraft.runtime.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,16 +36,16 @@ public record PdClientConfig(
     if (backoffMin.isZero() || backoffMin.isNegative() || backoffMin.compareTo(backoffMax) > 0) {
       throw new IllegalArgumentException(
           "The minimum backoff must be positive and must not exceed the maximum: min="
-              + backoffMin
+              + Durations.format(backoffMin)
               + ", max="
-              + backoffMax);
+              + Durations.format(backoffMax));
     }
     if (attemptTimeout.compareTo(callTimeout) > 0) {
       throw new IllegalArgumentException(
           "The attempt timeout must not exceed the call timeout: attempt="
-              + attemptTimeout
+              + Durations.format(attemptTimeout)
               + ", call="
-              + callTimeout);
+              + Durations.format(callTimeout));
     }
     if (timestampWaitersMax < 1) {
       throw new IllegalArgumentException(

@@ -7,6 +7,7 @@ import io.arrowraft.proto.pdpb.TsoRequest;
 import io.arrowraft.proto.pdpb.TsoResponse;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.Timer;
@@ -192,7 +193,7 @@ final class TimestampStream {
               new PdException(
                   PdException.Code.TIMEOUT,
                   "No timestamp was received from the placement driver within "
-                      + config.callTimeout()
+                      + Durations.format(config.callTimeout())
                       + ": "
                       + why));
     }
@@ -327,7 +328,7 @@ final class TimestampStream {
                   return;
                 }
                 if (time.nanos() - oldestSentNanos >= config.attemptTimeout().toNanos()) {
-                  String why = "no response within " + config.attemptTimeout();
+                  String why = "no response within " + Durations.format(config.attemptTimeout());
                   end(why);
                   broken(this, why);
                 } else {

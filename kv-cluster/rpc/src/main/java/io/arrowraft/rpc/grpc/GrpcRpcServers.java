@@ -2,6 +2,7 @@ package io.arrowraft.rpc.grpc;
 
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.grpc.tls.ServerTls;
+import io.arrowraft.rpc.http.CsrfGuard;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -140,7 +141,7 @@ public final class GrpcRpcServers implements RpcServers {
 
   private InternalProtocolNegotiator.ProtocolNegotiator negotiator(AuditLog audit) {
     return http.isPresent()
-        ? new SharedPort(http.get(), audit)
+        ? new SharedPort(http.get(), new CsrfGuard(options.security()), audit)
         : InternalProtocolNegotiators.serverPlaintext();
   }
 

@@ -65,24 +65,27 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
           + " form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
   private final HttpHandler handler;
+  private final CsrfGuard guard;
   private final Caller caller;
   private final AuditLog audit;
   private boolean received;
 
-  private HttpExchange(HttpHandler handler, Caller caller, AuditLog audit) {
+  private HttpExchange(HttpHandler handler, CsrfGuard guard, Caller caller, AuditLog audit) {
+    this.guard = guard;
     this.audit = audit;
     this.handler = handler;
     this.caller = caller;
   }
 
   /** Returns the channel handlers for an HTTP connection, in pipeline order. */
-  static List<ChannelHandler> handlers(HttpHandler handler, Caller caller, AuditLog audit) {
+  static List<ChannelHandler> handlers(
+      HttpHandler handler, CsrfGuard guard, Caller caller, AuditLog audit) {
     return List.of(
         new ReadTimeoutHandler(SECONDS_MAX, TimeUnit.SECONDS),
         new HttpServerCodec(
             new HttpDecoderConfig().setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)),
         new LimitedBody(),
-        new HttpExchange(handler, caller, audit));
+        new HttpExchange(handler, guard, caller, audit));
   }
 
   @Override
@@ -103,8 +106,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
       return;
     }
     Optional<HttpResult> rejection =
-        CsrfGuard.check(
+        guard.check(
             message.method().name(),
+            message.uri(),
             message.headers().get(HttpHeaderNames.HOST),
             message.headers().get(HttpHeaderNames.ORIGIN));
     CompletionStage<HttpResult> reply;

@@ -1,6 +1,7 @@
 package io.arrowraft.rpc.grpc;
 
 import io.arrowraft.rpc.grpc.tls.ServerTls;
+import io.arrowraft.rpc.http.CsrfGuard;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcServer;
@@ -20,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** Creates HTTP servers on dedicated ports. Thread-safe. */
 public final class HttpServers {
@@ -52,6 +54,11 @@ public final class HttpServers {
             : Optional.empty();
     AuditLog audit = opened.add(new AuditLog(SystemTime.INSTANCE));
     IoThreads thread = opened.add(IoThreads.start(name + "-http", 1, options.shutdownTimeout()));
+    CsrfGuard guard = new CsrfGuard(options.security().plusHttpHosts(host));
+    BiConsumer<Channel, Caller> exchange =
+        (channel, caller) ->
+            HttpExchange.handlers(handler, guard, caller, audit)
+                .forEach(channel.pipeline()::addLast);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(thread.group())
@@ -62,9 +69,9 @@ public final class HttpServers {
                   protected void initChannel(Channel channel) {
                     if (tls.isPresent()) {
                       channel.pipeline().addLast(tls.get().newHandler(channel.alloc()));
-                      channel.pipeline().addLast(new AfterHandshake(tls.get(), handler, audit));
+                      channel.pipeline().addLast(new AfterHandshake(tls.get(), exchange));
                     } else {
-                      exchange(channel, handler, Caller.UNCHECKED, audit);
+                      exchange.accept(channel, Caller.UNCHECKED);
                     }
                   }
                 })
@@ -82,21 +89,14 @@ public final class HttpServers {
     return new Bound(bound.channel(), host + ":" + chosen, opened, options.shutdownTimeout());
   }
 
-  private static void exchange(
-      Channel channel, HttpHandler handler, Caller caller, AuditLog audit) {
-    HttpExchange.handlers(handler, caller, audit).forEach(channel.pipeline()::addLast);
-  }
-
   /** Installs the HTTP handlers once the TLS handshake has identified the caller. */
   private static final class AfterHandshake extends ChannelInboundHandlerAdapter {
     private final ServerTls tls;
-    private final HttpHandler handler;
-    private final AuditLog audit;
+    private final BiConsumer<Channel, Caller> exchange;
 
-    AfterHandshake(ServerTls tls, HttpHandler handler, AuditLog audit) {
-      this.audit = audit;
+    AfterHandshake(ServerTls tls, BiConsumer<Channel, Caller> exchange) {
       this.tls = tls;
-      this.handler = handler;
+      this.exchange = exchange;
     }
 
     @Override
@@ -105,7 +105,7 @@ public final class HttpServers {
         super.userEventTriggered(context, event);
       } else if (end.isSuccess()) {
         SslHandler ssl = context.pipeline().get(SslHandler.class);
-        exchange(context.channel(), handler, tls.caller(ssl.engine().getSession()), audit);
+        exchange.accept(context.channel(), tls.caller(ssl.engine().getSession()));
         context.pipeline().remove(this);
       } else {
         tls.reject(context.channel(), end.cause());

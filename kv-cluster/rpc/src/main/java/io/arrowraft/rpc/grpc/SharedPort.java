@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.rpc.http.CsrfGuard;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
@@ -24,9 +25,11 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
   private final HttpHandler http;
+  private final CsrfGuard guard;
   private final AuditLog audit;
 
-  SharedPort(HttpHandler http, AuditLog audit) {
+  SharedPort(HttpHandler http, CsrfGuard guard, AuditLog audit) {
+    this.guard = guard;
     this.audit = audit;
     this.http = http;
   }
@@ -84,7 +87,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         // Insert the HTTP handlers directly after this handler, not at the end of the pipeline:
         // gRPC's last handler treats any data that reaches it as an error.
         String place = context.name();
-        for (ChannelHandler next : HttpExchange.handlers(http, caller(), audit)) {
+        for (ChannelHandler next : HttpExchange.handlers(http, guard, caller(), audit)) {
           context.pipeline().addAfter(place, null, next);
           place = context.pipeline().context(next).name();
         }

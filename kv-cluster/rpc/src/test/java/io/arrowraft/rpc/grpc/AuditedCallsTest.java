@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.proto.backup.BackupLocation;
 import io.arrowraft.proto.backup.RunTaskRequest;
+import io.arrowraft.rpc.http.CsrfGuard;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
@@ -51,6 +53,7 @@ class AuditedCallsTest {
         new EmbeddedChannel(
             HttpExchange.handlers(
                     request -> CompletableFuture.failedFuture(new AssertionError("served")),
+                    new CsrfGuard(SecurityOptions.none()),
                     Caller.UNCHECKED,
                     audit)
                 .toArray(ChannelHandler[]::new));

@@ -117,7 +117,8 @@ class SharedPortTest {
   @Test
   void handlesRequestThatArrivesByteByByte() throws IOException {
     try (Socket socket = connect()) {
-      for (byte one : "GET /slow HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII)) {
+      for (byte one :
+          "GET /slow HTTP/1.1\r\nHost: [::1]\r\n\r\n".getBytes(StandardCharsets.US_ASCII)) {
         socket.getOutputStream().write(one);
         socket.getOutputStream().flush();
       }

@@ -1,7 +1,9 @@
 package io.arrowraft.runtime.security;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * TLS and authorization settings of a node or a client. The files are reloaded when they change.
@@ -13,11 +15,18 @@ import java.util.Objects;
  * @param keyPath PEM file with the unencrypted PKCS #8 private key
  * @param names maps callers' certificates to roles; used only by servers
  * @param insecure whether a server may listen on a non-loopback address without TLS
+ * @param httpHosts the host names by which a server without TLS may be addressed in HTTP requests
  */
 public record SecurityOptions(
-    String caPath, String certPath, String keyPath, CertificateNames names, boolean insecure) {
+    String caPath,
+    String certPath,
+    String keyPath,
+    CertificateNames names,
+    boolean insecure,
+    List<String> httpHosts) {
   public SecurityOptions {
     Objects.requireNonNull(names, "names");
+    httpHosts = List.copyOf(httpHosts);
     if (certPath.isEmpty() != keyPath.isEmpty()) {
       throw new IllegalArgumentException(
           "cert-path and key-path must be set together, but cert-path is '%s' and key-path is '%s'"
@@ -38,16 +47,27 @@ public record SecurityOptions(
   /** Returns options that enable TLS unless {@code caPath} is empty. */
   public static SecurityOptions of(String caPath, String certPath, String keyPath) {
     return new SecurityOptions(
-        caPath, certPath, keyPath, CertificateNames.defaults(), /* insecure= */ false);
+        caPath, certPath, keyPath, CertificateNames.defaults(), /* insecure= */ false, List.of());
   }
 
   public SecurityOptions withNames(CertificateNames others) {
-    return new SecurityOptions(caPath, certPath, keyPath, others, insecure);
+    return new SecurityOptions(caPath, certPath, keyPath, others, insecure, httpHosts);
   }
 
   /** Returns a copy that sets whether a server may listen on any address without TLS. */
   public SecurityOptions withInsecure(boolean allowed) {
-    return new SecurityOptions(caPath, certPath, keyPath, names, allowed);
+    return new SecurityOptions(caPath, certPath, keyPath, names, allowed, httpHosts);
+  }
+
+  /** Returns a copy with further host names, such as the advertised one. */
+  public SecurityOptions plusHttpHosts(String... more) {
+    return new SecurityOptions(
+        caPath,
+        certPath,
+        keyPath,
+        names,
+        insecure,
+        Stream.concat(httpHosts.stream(), Stream.of(more)).toList());
   }
 
   public boolean hasTls() {

@@ -1,5 +1,6 @@
 package io.arrowraft.runtime.threads;
 
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.LoopFactory;
@@ -108,7 +109,7 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
         if (!loop.awaitTermination(CLOSE_TIMEOUT)) {
           LOG.atWarn()
               .addKeyValue("loop", loop.name())
-              .addKeyValue("bound", CLOSE_TIMEOUT)
+              .addKeyValue("bound", Durations.format(CLOSE_TIMEOUT))
               .log("Timed out waiting for an event loop to stop");
         }
       }
@@ -116,7 +117,7 @@ public final class ThreadLoopFactory implements LoopFactory, AutoCloseable {
         if (!pool.awaitTermination(CLOSE_TIMEOUT)) {
           LOG.atWarn()
               .addKeyValue("pool", pool.name())
-              .addKeyValue("bound", CLOSE_TIMEOUT)
+              .addKeyValue("bound", Durations.format(CLOSE_TIMEOUT))
               .log("Timed out waiting for a worker pool to stop");
         }
       }

@@ -1,6 +1,7 @@
 package io.arrowraft.server.columnar;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.server.settings.MemorySettings;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.StoreSettings;
@@ -43,7 +44,7 @@ public record ColumnarConfig(
     }
     if (checkpointInterval.isNegative() || checkpointInterval.isZero()) {
       throw new IllegalArgumentException(
-          "checkpointInterval must be positive, but is " + checkpointInterval);
+          "checkpointInterval must be positive, but is " + Durations.format(checkpointInterval));
     }
   }
 

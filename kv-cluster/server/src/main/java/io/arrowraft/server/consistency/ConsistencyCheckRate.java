@@ -1,6 +1,7 @@
 package io.arrowraft.server.consistency;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
@@ -19,7 +20,7 @@ public record ConsistencyCheckRate(Duration round, long bytesPerSecond) {
     if (round.isNegative() || bytesPerSecond < 1) {
       throw new IllegalArgumentException(
           "round must not be negative and bytesPerSecond must be positive: "
-              + round
+              + Durations.format(round)
               + ", "
               + bytesPerSecond);
     }

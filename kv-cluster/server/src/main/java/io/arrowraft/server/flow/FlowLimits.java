@@ -1,6 +1,7 @@
 package io.arrowraft.server.flow;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.server.settings.MemorySettings;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.StoreSettings;
@@ -102,11 +103,11 @@ public record FlowLimits(
         || probeInterval.isZero()) {
       throw new IllegalArgumentException(
           "Flow control requires 0 <= delayMax < queueDelayMax and a positive probeInterval: "
-              + delayMax
+              + Durations.format(delayMax)
               + ", "
-              + queueDelayMax
+              + Durations.format(queueDelayMax)
               + ", "
-              + probeInterval);
+              + Durations.format(probeInterval));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.arrowraft.server.gc;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.server.settings.StorageSettings;
 import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.storage.mvcc.GarbageScan;
@@ -31,10 +32,12 @@ public record GcConfig(
   public GcConfig {
     Objects.requireNonNull(page, "page");
     if (interval.isZero() || interval.isNegative()) {
-      throw new IllegalArgumentException("interval must be positive, but is " + interval);
+      throw new IllegalArgumentException(
+          "interval must be positive, but is " + Durations.format(interval));
     }
     if (callTimeout.isZero() || callTimeout.isNegative()) {
-      throw new IllegalArgumentException("callTimeout must be positive, but is " + callTimeout);
+      throw new IllegalArgumentException(
+          "callTimeout must be positive, but is " + Durations.format(callTimeout));
     }
     if (regionsAtOnce < 1 || removalsPerSecond < 1) {
       throw new IllegalArgumentException(

@@ -18,6 +18,7 @@ import io.arrowraft.proto.kvrpcpb.ScanLockResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -374,7 +375,9 @@ public final class GrantGuard {
                 decision,
                 DECISION_TIMEOUT,
                 timers,
-                () -> new IllegalStateException("no response within " + DECISION_TIMEOUT));
+                () ->
+                    new IllegalStateException(
+                        "no response within " + Durations.format(DECISION_TIMEOUT)));
     return inTime
         .handle(
             (value, failure) ->

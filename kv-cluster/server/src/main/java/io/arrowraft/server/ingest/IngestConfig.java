@@ -1,6 +1,7 @@
 package io.arrowraft.server.ingest;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.server.raw.ApiVersion;
 import io.arrowraft.server.settings.StorageSettings;
@@ -51,9 +52,9 @@ public record IngestConfig(
     if (timeToLive.isNegative() || timeToLive.isZero() || importModeMax.isNegative()) {
       throw new IllegalArgumentException(
           "timeToLive must be positive and importModeMax not negative: "
-              + timeToLive
+              + Durations.format(timeToLive)
               + ", "
-              + importModeMax);
+              + Durations.format(importModeMax));
     }
   }
 

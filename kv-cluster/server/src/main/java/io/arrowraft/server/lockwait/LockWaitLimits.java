@@ -1,6 +1,7 @@
 package io.arrowraft.server.lockwait;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
@@ -19,7 +20,10 @@ public record LockWaitLimits(Duration waitMax, int waitersMax, long inMemoryByte
     Objects.requireNonNull(waitMax, "waitMax");
     if (waitMax.isNegative() || waitMax.isZero() || waitersMax < 1) {
       throw new IllegalArgumentException(
-          "Lock wait limits must be positive: waitMax=" + waitMax + ", waitersMax=" + waitersMax);
+          "Lock wait limits must be positive: waitMax="
+              + Durations.format(waitMax)
+              + ", waitersMax="
+              + waitersMax);
     }
   }
 

@@ -12,6 +12,7 @@ import io.arrowraft.rpc.grpc.HttpServers;
 import io.arrowraft.rpc.grpc.IoThreads;
 import io.arrowraft.rpc.grpc.NodeGauges;
 import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.TaskFailures;
@@ -249,7 +250,9 @@ public final class StoreProcess implements AutoCloseable {
             START_TIMEOUT,
             () ->
                 new IllegalStateException(
-                    "The store did not start serving within " + START_TIMEOUT + "."));
+                    "The store did not start serving within "
+                        + Durations.format(START_TIMEOUT)
+                        + "."));
     long clusterId =
         Blocking.await(
             pd.clusterId(),
@@ -283,7 +286,9 @@ public final class StoreProcess implements AutoCloseable {
   }
 
   private static GrpcTransportOptions transport(StoreConfig config) {
-    return GrpcTransportOptions.defaults().withSecurity(config.listen().security());
+    StoreConfig.Listen listen = config.listen();
+    return GrpcTransportOptions.defaults()
+        .withSecurity(listen.security().plusHttpHosts(listen.advertisedHost()));
   }
 
   /**
@@ -335,7 +340,9 @@ public final class StoreProcess implements AutoCloseable {
     Blocking.await(
         node.stop(),
         STOP_TIMEOUT,
-        () -> new IllegalStateException("The store did not stop within " + STOP_TIMEOUT + "."));
+        () ->
+            new IllegalStateException(
+                "The store did not stop within " + Durations.format(STOP_TIMEOUT) + "."));
   }
 
   private void closeNode() {

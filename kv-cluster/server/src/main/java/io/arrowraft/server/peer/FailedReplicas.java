@@ -1,5 +1,6 @@
 package io.arrowraft.server.peer;
 
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.NodeFailure;
 import io.arrowraft.server.region.UnavailableReplica;
@@ -135,7 +136,7 @@ final class FailedReplicas {
     LOG.atWarn()
         .addKeyValue("region", peer.regionId())
         .addKeyValue("times", before + 1)
-        .addKeyValue("pause", pause)
+        .addKeyValue("pause", Durations.format(pause))
         .log("Restarting a failed replica");
     loop.schedule(
         pause,

@@ -1,6 +1,7 @@
 package io.arrowraft.server.peer;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.server.consistency.ConsistencyCheckRate;
 import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.StoreSettings;
@@ -27,14 +28,14 @@ public record Supervision(
     if (logStallMax.compareTo(logSyncSlow) < 0) {
       throw new IllegalArgumentException(
           "logStallMax must not be less than logSyncSlow: logSyncSlow=%s, logStallMax=%s"
-              .formatted(logSyncSlow, logStallMax));
+              .formatted(Durations.format(logSyncSlow), Durations.format(logStallMax)));
     }
     if (peerDownAfter.isNegative() || logSyncSlow.isZero() || logSyncSlow.isNegative()) {
       throw new IllegalArgumentException(
           "Durations must be positive: peerDownAfter="
-              + peerDownAfter
+              + Durations.format(peerDownAfter)
               + ", logSyncSlow="
-              + logSyncSlow);
+              + Durations.format(logSyncSlow));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.arrowraft.server.service;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.server.columnar.ColumnarConfig;
 import io.arrowraft.server.coprocessor.CoprocessorConfig;
@@ -57,7 +58,8 @@ public record ServiceConfig(
     Objects.requireNonNull(coprocessor, "coprocessor");
     Objects.requireNonNull(columnar, "columnar");
     if (slowRequest.isNegative() || slowRequest.isZero()) {
-      throw new IllegalArgumentException("slowRequest must be positive: " + slowRequest);
+      throw new IllegalArgumentException(
+          "slowRequest must be positive: " + Durations.format(slowRequest));
     }
     if (keyBytesMax < 1 || responseBytesMax < 1 || readQueueMax < 1) {
       throw new IllegalArgumentException(
@@ -78,7 +80,7 @@ public record ServiceConfig(
     }
     if (requestTimeoutDefault.isNegative() || requestTimeoutDefault.isZero()) {
       throw new IllegalArgumentException(
-          "requestTimeoutDefault must be positive: " + requestTimeoutDefault);
+          "requestTimeoutDefault must be positive: " + Durations.format(requestTimeoutDefault));
     }
   }
 

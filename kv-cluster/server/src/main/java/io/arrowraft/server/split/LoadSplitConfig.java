@@ -1,6 +1,7 @@
 package io.arrowraft.server.split;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.server.settings.RaftSettings;
 import io.arrowraft.server.settings.StoreSettings;
 import java.time.Duration;
@@ -34,9 +35,9 @@ public record LoadSplitConfig(
     if (interval.isZero() || interval.isNegative() || sustained.compareTo(interval) < 0) {
       throw new IllegalArgumentException(
           "Load split timing must satisfy 0 < interval <= sustained, but is "
-              + interval
+              + Durations.format(interval)
               + ", "
-              + sustained);
+              + Durations.format(sustained));
     }
   }
 

@@ -3,6 +3,7 @@ package io.arrowraft.server.store;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class StartupPdRetry {
             (value, failure) -> {
               if (failure != null && shouldRetry(failure, deadline)) {
                 LOG.atWarn()
-                    .addKeyValue("remaining", deadline.remaining(time))
+                    .addKeyValue("remaining", Durations.format(deadline.remaining(time)))
                     .addKeyValue("reason", Async.cause(failure).getMessage())
                     .log("Waiting for the placement driver to become reachable");
                 loop.schedule(PAUSE, () -> call(request, deadline, result));

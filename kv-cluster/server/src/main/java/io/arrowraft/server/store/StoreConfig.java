@@ -4,6 +4,7 @@ import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.raft.RaftGroupConfig;
 import io.arrowraft.raft.grpc.RpcTransportOptions;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.rpc.AdvertisedAddress;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.server.gc.GcConfig;
@@ -132,7 +133,10 @@ public record StoreConfig(
         || regionHeartbeat.isZero()
         || regionHeartbeat.isNegative()) {
       throw new IllegalArgumentException(
-          "Heartbeat intervals must be positive: " + storeHeartbeat + ", " + regionHeartbeat);
+          "Heartbeat intervals must be positive: "
+              + Durations.format(storeHeartbeat)
+              + ", "
+              + Durations.format(regionHeartbeat));
     }
     if (regions.snapshots().sentMax() > transport.snapshotsMax()) {
       throw new IllegalArgumentException(

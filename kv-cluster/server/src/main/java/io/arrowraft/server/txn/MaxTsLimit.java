@@ -1,6 +1,7 @@
 package io.arrowraft.server.txn;
 
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.settings.ServerSettings;
 import io.arrowraft.server.settings.StoreSettings;
@@ -55,7 +56,8 @@ public final class MaxTsLimit {
 
   public void reconfigure(Duration drift) {
     if (drift.isNegative()) {
-      throw new IllegalArgumentException("maxDrift must not be negative: " + drift);
+      throw new IllegalArgumentException(
+          "maxDrift must not be negative: " + Durations.format(drift));
     }
     maxDrift = Objects.requireNonNull(drift, "drift");
   }

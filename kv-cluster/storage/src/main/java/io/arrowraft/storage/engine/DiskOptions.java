@@ -1,5 +1,6 @@
 package io.arrowraft.storage.engine;
 
+import io.arrowraft.runtime.Durations;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
@@ -39,7 +40,7 @@ public record DiskOptions(
         throw new IllegalArgumentException(
             "lock-cf-compact-interval and lock-cf-compact-bytes-threshold must be positive, but"
                 + " were "
-                + interval
+                + Durations.format(interval)
                 + " and "
                 + bytesThreshold);
       }

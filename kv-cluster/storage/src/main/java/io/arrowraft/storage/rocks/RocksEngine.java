@@ -1,5 +1,6 @@
 package io.arrowraft.storage.rocks;
 
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.files.LocalFiles;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.CorruptDataException;
@@ -345,7 +346,7 @@ public final class RocksEngine implements Engine {
                 + " readers of "
                 + directory
                 + " are still open after "
-                + closeDeadline
+                + Durations.format(closeDeadline)
                 + ". The engine will be released when the last one closes.");
       }
     } catch (InterruptedException e) {

@@ -4,6 +4,7 @@ import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.coprocessor.read.WaitStrategy;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.LruCache;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.SystemTime;
@@ -95,7 +96,7 @@ public final class SharedClients {
                 "Could not connect to the placement driver at "
                     + location.pdAddresses()
                     + " within "
-                    + CONNECT_TIMEOUT
+                    + Durations.format(CONNECT_TIMEOUT)
                     + "."));
   }
 

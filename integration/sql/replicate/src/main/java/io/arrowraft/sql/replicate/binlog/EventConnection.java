@@ -11,6 +11,7 @@ import com.github.shyiko.mysql.binlog.network.SSLMode;
 import com.github.shyiko.mysql.binlog.network.ServerException;
 import com.github.shyiko.mysql.binlog.network.protocol.command.DumpBinaryLogCommand;
 import com.github.shyiko.mysql.binlog.network.protocol.command.QueryCommand;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.sql.replicate.source.ReplicationException;
 import io.arrowraft.sql.replicate.source.SourceAddress;
 import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
@@ -189,7 +190,7 @@ final class EventConnection extends BinaryLogClient implements AutoCloseable {
           checksums = event.body()[event.body().length - 1] != 0;
         }
         if (!capacity.tryAcquire(weight(event), STALL_MAX.toSeconds(), TimeUnit.SECONDS)) {
-          throw new IOException("no event was applied for " + STALL_MAX);
+          throw new IOException("no event was applied for " + Durations.format(STALL_MAX));
         }
         queue.add(event);
       } catch (IOException | RuntimeException | InterruptedException cause) {
