@@ -42,6 +42,14 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
               Collectors.toUnmodifiableMap(
                   name -> name, name -> Collation.named(name).orElseThrow()));
 
+  /** Readers and writers request the value type for each value, and validating one is expensive. */
+  private static final Map<String, DataType> VALUE_TYPES =
+      Stream.concat(Stream.of(BINARY_COLLATION), COLLATIONS.keySet().stream())
+          .distinct()
+          .collect(
+              Collectors.toUnmodifiableMap(
+                  name -> name, name -> of(OptionalInt.empty(), false, Optional.of(name))));
+
   private static final int SHOWN_CHARACTERS = 60;
 
   public TextType {
@@ -108,7 +116,8 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
   /** Returns STRING with this type's collation. The length applies only to writes. */
   @Override
   public DataType valueType() {
-    return of(OptionalInt.empty(), false, collation);
+    DataType known = VALUE_TYPES.get(collation.orElse(BINARY_COLLATION));
+    return known != null ? known : of(OptionalInt.empty(), false, collation);
   }
 
   @Override

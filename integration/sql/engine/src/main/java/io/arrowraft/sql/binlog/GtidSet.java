@@ -69,8 +69,16 @@ public final class GtidSet {
 
   /** Only reads the two sets, so threads may share them. */
   public boolean containsAll(GtidSet other) {
-    return new GtidSet()
-        .addAll(other).removeAll(this).sources.values().stream().allMatch(Map::isEmpty);
+    for (Map.Entry<String, TreeMap<Long, Long>> source : other.sources.entrySet()) {
+      TreeMap<Long, Long> own = sources.get(source.getKey());
+      for (Map.Entry<Long, Long> interval : source.getValue().entrySet()) {
+        Map.Entry<Long, Long> covering = own == null ? null : own.floorEntry(interval.getKey());
+        if (covering == null || covering.getValue() < interval.getValue()) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   @Override
