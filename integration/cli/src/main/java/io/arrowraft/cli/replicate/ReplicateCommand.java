@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import me.tongfei.progressbar.ProgressBar;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.core.config.Configurator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,6 +58,8 @@ public final class ReplicateCommand implements Callable<Integer> {
           spec.commandLine(),
           "Missing the source, such as mysql://root@localhost/shop, or a subcommand.");
     }
+    // The stores throttle a large copy by design, and warnings would bury its progress bar.
+    Configurator.setLevel("io.arrowraft.kv.region.SlowOperations", Level.ERROR);
     ReplicationOptions options = source.replication(url);
     Output output = new Output(spec.commandLine().getOut());
     try (SqlEngine engine = source.startEngine();

@@ -63,7 +63,8 @@ final class ChangePrefetch {
         .thenCompose(
             located ->
                 send(
-                    regionsById.values().stream().filter(region -> regionsById.size() > 1).toList(),
+                    // A single region needs only one ordinary request.
+                    regionsById.size() > 1 ? List.copyOf(regionsById.values()) : List.<Region>of(),
                     Region::id,
                     region -> List.of(region.leader())))
         .thenApply(responses -> responses.flatMap(each -> each.getRegionsList().stream()).toList())

@@ -4,7 +4,9 @@ import io.arrowraft.kv.job.ReportedJob;
 import io.arrowraft.sql.replicate.apply.RowApplier;
 import io.arrowraft.sql.replicate.binlog.SourceEvent;
 import io.arrowraft.sql.replicate.binlog.SourceLog;
+import io.arrowraft.sql.replicate.source.ReplicationException;
 import io.arrowraft.sql.replicate.source.SourcePosition;
+import io.arrowraft.sql.replicate.source.SourceServer;
 import io.arrowraft.sql.replicate.state.ReplicaTable;
 import io.arrowraft.sql.replicate.state.ReplicaTable.Phase;
 import io.arrowraft.sql.replicate.state.ReplicationState;
@@ -20,7 +22,7 @@ final class Follower {
   /** How long rows wait for more transactions while the binlog is idle, and while it is not. */
   private static final Duration LINGER = Duration.ofMillis(20);
 
-  private static final Duration BATCH_TIME_MAX = Duration.ofMillis(250);
+  private static final Duration BATCH_TIME_MAX = Duration.ofMillis(100);
 
   /** The interval of commits that only advance the position, and prove that the process runs. */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
@@ -43,6 +45,7 @@ final class Follower {
   private SourcePosition transaction;
 
   private RowApplier applier;
+  private boolean resumed;
   private boolean hasRows;
   private long batchNanos = System.nanoTime() - IDLE_INTERVAL.toNanos();
 
@@ -79,7 +82,13 @@ final class Follower {
           accept(event);
         }
         if (transaction == null && isDue(event == null, copies.isRunning())) {
+          boolean idle = event == null && !hasRows;
           commit();
+          if (idle && !lag.isCurrent() && replication.server().hasPurgedAfter(state.position())) {
+            throw new ReplicationException(
+                "The source has transactions after %s that are not in its binlog, because gtid_purged was set. Run the command with --copy-again.",
+                state.position().describe());
+          }
           copies.advance(lag.isCurrent());
         }
       }
@@ -111,7 +120,25 @@ final class Follower {
       state = state.at(end.position(), state.currentMillis(), state.updatedMillis());
       transaction = null;
       changed.clear();
+    } else if (event instanceof SourceEvent.File file) {
+      enter(file);
     }
+  }
+
+  /** A binlog that was reset reuses positions, so the source would skip its first transactions. */
+  private void enter(SourceEvent.File file) {
+    SourceServer server = replication.server();
+    String identity = server.identity();
+    long known = state.file().getOrDefault(identity, file.createdSeconds());
+    if (!resumed
+        && known != file.createdSeconds()
+        && !server.startsAt(file.name(), state.position())) {
+      throw new ReplicationException(
+          "The source's binlog was reset after %s. Run the command with --copy-again.",
+          state.position().describe());
+    }
+    resumed = true;
+    state = state.inFile(identity, file.createdSeconds());
   }
 
   private void add(String table, SourceEvent.Rows rows) {

@@ -163,6 +163,7 @@ public final class Replicator implements AutoCloseable {
             server.identity(),
             owner,
             server.position(),
+            Map.of(),
             server.databaseCollation().orElse(MysqlCollations.DEFAULT),
             Map.of(),
             now(),

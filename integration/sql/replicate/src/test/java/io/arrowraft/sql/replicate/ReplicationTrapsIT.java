@@ -31,6 +31,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Situations in which the binlog alone would lead to a wrong replica, or would stop it. */
 @Tag("nightly")
@@ -216,6 +218,94 @@ class ReplicationTrapsIT {
       db.run("SET gtid_seq_no = 5, server_id = 9", "INSERT INTO t VALUES (1)");
       assertThatThrownBy(() -> process.get(1, TimeUnit.MINUTES))
           .hasMessageContaining("gtid_strict_mode");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GTIDs", "files", "MariaDB"})
+  void resumesAfterARotationButNotAfterAReset(String positions) throws Exception {
+    ReferenceServer server =
+        switch (positions) {
+          case "GTIDs" -> mysql;
+          case "files" -> ReferenceServer.newMysql();
+          default -> mariaDb;
+        };
+    String reset = server == mariaDb ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS";
+    try (ReplicatedDatabase db = new ReplicatedDatabase(server)) {
+      db.run("CREATE TABLE t (id INT)", reset, "INSERT INTO t VALUES (1)");
+      db.start();
+      db.awaitCurrent();
+      db.stop();
+      // The creation time of a file has a resolution of one second.
+      db.run("DO sleep(1)", "FLUSH BINARY LOGS", "INSERT INTO t VALUES (2)");
+      db.start();
+      db.assertEqual();
+      db.stop();
+      db.run(
+          "DO sleep(1)",
+          reset,
+          "INSERT INTO t VALUES (3)",
+          "FLUSH BINARY LOGS",
+          "INSERT INTO t VALUES (4)",
+          "INSERT INTO t VALUES (5)");
+      assertThatThrownBy(() -> db.start().get(1, TimeUnit.MINUTES))
+          .hasMessageContaining("was reset");
+      db.start(db.options(), true);
+      db.await(
+          "the table is copied again",
+          () -> db.catalog().orElseThrow().state().position().contains(db.source().position()));
+      db.assertEqual();
+    } finally {
+      if (positions.equals("files")) {
+        server.kill();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SET GLOBAL gtid_purged = '+3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5'",
+        "RESET BINARY LOGS AND GTIDS"
+      })
+  void stopsWhenTheSourceChangesItsHistory(String statement) throws Exception {
+    try (ReplicatedDatabase db = new ReplicatedDatabase(mysql)) {
+      db.run("CREATE TABLE t (id INT)");
+      CompletableFuture<Void> process = db.start();
+      db.awaitCurrent();
+      db.run(statement, "INSERT INTO t VALUES (1)");
+      assertThatThrownBy(() -> process.get(1, TimeUnit.MINUTES))
+          .hasMessageContaining("--copy-again");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void stopsAtAStatementThatWritesThroughTheTriggerOfAnotherDatabase(boolean isMysql)
+      throws Exception {
+    try (ReplicatedDatabase db = new ReplicatedDatabase(isMysql ? mysql : mariaDb);
+        SourceServer session = db.root()) {
+      String other = "other_" + db.namespace;
+      db.run("CREATE TABLE t (id INT)");
+      List.of(
+              "CREATE DATABASE " + other,
+              "USE " + other,
+              "CREATE TABLE a (id INT)",
+              "CREATE TABLE b (id INT)",
+              "CREATE TRIGGER copy AFTER INSERT ON a FOR EACH ROW INSERT INTO "
+                  + db.database
+                  + ".t VALUES (NEW.id)",
+              "SET binlog_format = STATEMENT")
+          .forEach(session::query);
+      CompletableFuture<Void> process = db.start();
+      db.awaitCurrent();
+      if (isMysql) {
+        session.query("INSERT INTO b VALUES (1)");
+        db.assertEqual();
+      }
+      session.query("INSERT INTO a VALUES (1)");
+      assertThatThrownBy(() -> process.get(1, TimeUnit.MINUTES))
+          .hasMessageContaining("instead of its rows");
     }
   }
 

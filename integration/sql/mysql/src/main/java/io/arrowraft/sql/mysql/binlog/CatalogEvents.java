@@ -227,14 +227,16 @@ final class CatalogEvents {
       if (row.value().isEmpty()) {
         continue;
       }
+      RowFormat format;
       Bytes image;
       try {
-        image = formats.of(table).image(row.key(), row.value().get()).bytes();
+        format = formats.of(table);
+        image = format.image(row.key(), row.value().get()).bytes();
       } catch (RuntimeException unfit) {
         omission = Optional.of(RowFormat.omission(table, unfit));
         continue;
       }
-      log.row(at, formats.of(table), Events.WRITE_ROWS, image.unsafeArray());
+      log.row(at, format, Events.WRITE_ROWS, image.unsafeArray());
       bytes += image.length();
       if (bytes >= COPY_BYTES) {
         log.endTransaction();

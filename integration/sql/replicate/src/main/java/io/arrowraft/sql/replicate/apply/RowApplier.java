@@ -44,7 +44,11 @@ public final class RowApplier {
   private long queuedBytes;
 
   private record Target(
-      String name, SourceValues values, ReplicaRows rows, List<Cascade> children) {}
+      String name,
+      RowImages.Reader events,
+      SourceValues values,
+      ReplicaRows rows,
+      List<Cascade> children) {}
 
   private record Cascade(Target child, SourceTable table, ForeignKey key) {}
 
@@ -68,6 +72,7 @@ public final class RowApplier {
                 name,
                 new Target(
                     name,
+                    new RowImages.Reader(),
                     schemas.valuesOf(table),
                     new ReplicaRows(table.schema(), writes),
                     new ArrayList<>())));
@@ -88,7 +93,7 @@ public final class RowApplier {
       return;
     }
     try {
-      RowImages images = RowImages.of(event);
+      RowImages images = target.events().read(event);
       for (RowImages.Change change : images.changes()) {
         Object[] before = target.values().ofBinlog(change.before());
         Bytes key =

@@ -4,6 +4,7 @@ import io.arrowraft.sql.replicate.source.SourcePosition;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,7 @@ final class QueryEvent {
   private final boolean usesTemporaryTable;
   private final String database;
   private final String sql;
+  private final Set<String> databases = new HashSet<>();
   private long modes;
 
   /** The id of a collation of the client's character set. */
@@ -64,7 +66,7 @@ final class QueryEvent {
         case 5, 6 -> skipString(in); // The time zone, and the catalog.
         case 7, 8 -> in.getShort(); // The locale, and the database's collation.
         case 11 -> skipString(skipString(in)); // The user and the host.
-        case 12 -> skipDatabases(in);
+        case 12 -> readDatabases(in);
         case 13 -> in.get(new byte[3]); // The microseconds.
         case 16 -> implicitDefaults = in.get() == 0;
         default -> in.position(in.limit());
@@ -76,10 +78,15 @@ final class QueryEvent {
     return in.get(new byte[in.get() & 0xFF]);
   }
 
-  private static void skipDatabases(ByteBuffer in) {
+  private void readDatabases(ByteBuffer in) {
     int count = in.get() & 0xFF;
-    for (int left = count == TOO_MANY_DATABASES ? 0 : count; left > 0; ) {
-      left -= in.get() == 0 ? 1 : 0;
+    for (int left = count == TOO_MANY_DATABASES ? 0 : count, start = in.position(); left > 0; ) {
+      if (in.get() == 0) {
+        databases.add(
+            new String(in.array(), start, in.position() - start - 1, StandardCharsets.UTF_8));
+        start = in.position();
+        left--;
+      }
     }
   }
 
@@ -100,6 +107,7 @@ final class QueryEvent {
             && !usesTemporaryTable
             && !(implicitDefaults && sql.toUpperCase(Locale.ROOT).contains("TIMESTAMP"))
             && !MARIADB_COMMENT.matcher(sql).find(),
+        databases,
         after);
   }
 }

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.replicate.binlog;
 
+import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
+import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,6 +85,11 @@ record RawEvent(int type, long seconds, long serverId, long end, int flags, byte
 
   private static ByteBuffer littleEndian(byte[] bytes) {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** Returns the library's stream over an array. Its own would take a lock for each byte. */
+  static ByteArrayInputStream input(byte[] bytes) {
+    return new ByteArrayInputStream(new ByteBufferBackedInputStream(ByteBuffer.wrap(bytes)));
   }
 
   ByteBuffer buffer() {

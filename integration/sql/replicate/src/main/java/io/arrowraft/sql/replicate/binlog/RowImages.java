@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -31,19 +32,27 @@ public record RowImages(List<Change> changes, boolean cascades) implements Event
    */
   public record Change(Object[] before, Object[] after) {}
 
-  /**
-   * Decodes an event.
-   *
-   * @throws IOException if it does not have all values of its rows
-   * @throws DateTimeException if a date does not exist
-   */
-  public static RowImages of(SourceEvent.Rows rows) throws IOException {
-    if (rows.type() == RawEvent.PARTIAL_UPDATE_ROWS) {
-      throw new IOException("a session has set binlog_row_value_options to PARTIAL_JSON");
+  /** Decodes the events of one table, which usually repeat the same table map. */
+  public static final class Reader {
+    private byte[] encodedTable;
+    private TableMapEventData table;
+
+    /**
+     * Decodes an event.
+     *
+     * @throws IOException if it does not have all values of its rows
+     * @throws DateTimeException if a date does not exist
+     */
+    public RowImages read(SourceEvent.Rows rows) throws IOException {
+      if (rows.type() == RawEvent.PARTIAL_UPDATE_ROWS) {
+        throw new IOException("a session has set binlog_row_value_options to PARTIAL_JSON");
+      }
+      if (!Arrays.equals(encodedTable, rows.tableMap())) {
+        table = new TableMapEventDataDeserializer().deserialize(RawEvent.input(rows.tableMap()));
+        encodedTable = rows.tableMap();
+      }
+      return new Decoder(table, rows.type()).deserialize(RawEvent.input(rows.body()));
     }
-    TableMapEventData table =
-        new TableMapEventDataDeserializer().deserialize(new ByteArrayInputStream(rows.tableMap()));
-    return new Decoder(table, rows.type()).deserialize(new ByteArrayInputStream(rows.body()));
   }
 
   /** Returns a date of the source, or throws a {@link DateTimeException} if it cannot be stored. */

@@ -23,6 +23,14 @@ public sealed interface SourceEvent {
   /** The end of a transaction, or progress of the position between transactions. */
   record End(SourcePosition position) implements SourceEvent {}
 
+  /**
+   * The file that holds the following events.
+   *
+   * @param createdSeconds distinguishes it from a file with the same name in a binlog that was
+   *     reset
+   */
+  record File(String name, long createdSeconds) implements SourceEvent {}
+
   /** Changes of the rows of one table, still encoded. See {@link RowImages}. */
   record Rows(String database, String table, int type, byte[] tableMap, byte[] body)
       implements SourceEvent {}
@@ -34,10 +42,16 @@ public sealed interface SourceEvent {
    * @param modes the bits of the session's {@code sql_mode}
    * @param exact false if the character set is unknown, a table is temporary, or some comments are
    *     executable only by MariaDB
+   * @param databases those that the statement has accessed; empty if the server does not list them
    * @param after the position after the statement, if it is a whole transaction
    */
   record Query(
-      String database, String sql, long modes, boolean exact, Optional<SourcePosition> after)
+      String database,
+      String sql,
+      long modes,
+      boolean exact,
+      Set<String> databases,
+      Optional<SourcePosition> after)
       implements SourceEvent {
     private static final Map<SyntaxOption, Integer> SYNTAX_BITS =
         Map.of(
@@ -79,9 +93,15 @@ public sealed interface SourceEvent {
       return Pattern.compile("(?i)(?<!\\w)" + Pattern.quote(name) + "(?!\\w)").matcher(sql).find();
     }
 
-    /** Returns whether the statement can name the tables of a database. */
+    /**
+     * Returns whether the statement can change the tables of a database. Within a transaction, it
+     * can do so through the triggers, routines and views of any other.
+     */
     public boolean reaches(String other) {
-      return database.equalsIgnoreCase(other) || mentions(other);
+      return database.equalsIgnoreCase(other)
+          || mentions(other)
+          || (after.isEmpty()
+              && (databases.isEmpty() || databases.stream().anyMatch(other::equalsIgnoreCase)));
     }
   }
 }

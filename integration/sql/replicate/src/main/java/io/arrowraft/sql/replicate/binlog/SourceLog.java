@@ -1,9 +1,11 @@
 package io.arrowraft.sql.replicate.binlog;
 
 import com.github.luben.zstd.ZstdInputStream;
+import com.github.shyiko.mysql.binlog.event.MySqlGtid;
 import com.github.shyiko.mysql.binlog.event.deserialization.GtidEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.event.deserialization.GtidTaggedEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
+import io.arrowraft.sql.binlog.GtidSet;
 import io.arrowraft.sql.replicate.source.ReplicationException;
 import io.arrowraft.sql.replicate.source.SourceAddress;
 import io.arrowraft.sql.replicate.source.SourceException;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The transactions of the source after a position. */
@@ -57,6 +60,7 @@ public final class SourceLog implements AutoCloseable {
   /** The rest of a compressed transaction; null if there is none. */
   private InputStream payload;
 
+  private String file = "";
   private String lastXid = "";
   private boolean mariaDb;
 
@@ -122,7 +126,10 @@ public final class SourceLog implements AutoCloseable {
   }
 
   private void accept(RawEvent event) throws IOException {
-    if (event.type() == RawEvent.HEARTBEAT || event.type() == RawEvent.FORMAT_DESCRIPTION) {
+    if (event.type() == RawEvent.HEARTBEAT) {
+      return;
+    } else if (event.type() == RawEvent.FORMAT_DESCRIPTION) {
+      ready.add(new SourceEvent.File(file, event.seconds()));
       return;
     } else if (offset != null && payload == null && event.end() != 0) {
       long length = (event.end() - offset.offset()) & 0xFFFF_FFFFL;
@@ -150,7 +157,9 @@ public final class SourceLog implements AutoCloseable {
       case RawEvent.XA_PREPARE -> {
         boolean onePhase = body.get() != 0;
         if (onePhase) {
-          ready.add(new SourceEvent.Query("", "XA COMMIT " + lastXid, 0, true, Optional.empty()));
+          ready.add(
+              new SourceEvent.Query(
+                  "", "XA COMMIT " + lastXid, 0, true, Set.of(), Optional.empty()));
         }
         end();
       }
@@ -159,12 +168,13 @@ public final class SourceLog implements AutoCloseable {
   }
 
   private void other(RawEvent event) {
-    if (event.type() == RawEvent.ROTATE && offset != null) {
-      String file =
+    if (event.type() == RawEvent.ROTATE) {
+      file =
           new String(
               event.body(), Long.BYTES, event.body().length - Long.BYTES, StandardCharsets.UTF_8);
-      offset = new SourcePosition.FileOffset(file, event.buffer().getLong());
-    } else if (event.type() != RawEvent.ROTATE && !event.isIgnorable()) {
+      offset =
+          offset == null ? null : new SourcePosition.FileOffset(file, event.buffer().getLong());
+    } else if (!event.isIgnorable()) {
       throw new ReplicationException(
           "The binlog has an event of type %d after %s, which reports lost changes or is not supported. Run the command with --copy-again.",
           event.type(), position.describe());
@@ -178,7 +188,7 @@ public final class SourceLog implements AutoCloseable {
     if (id != null) {
       throw new IOException("a transaction has no end");
     }
-    ByteArrayInputStream in = new ByteArrayInputStream(event.body());
+    ByteArrayInputStream in = RawEvent.input(event.body());
     standalone = true;
     mariaDb = event.type() == RawEvent.MARIADB_GTID;
     if (offset != null) {
@@ -199,9 +209,11 @@ public final class SourceLog implements AutoCloseable {
             id.describe(), position.describe());
       }
     } else if (event.type() == RawEvent.GTID) {
+      MySqlGtid gtid = new GtidEventDataDeserializer().deserialize(in).getMySqlGtid();
+      long number = gtid.getTransactionId();
       id =
-          SourcePosition.Gtids.of(
-              new GtidEventDataDeserializer().deserialize(in).getMySqlGtid().toString());
+          new SourcePosition.Gtids(
+              new GtidSet().add(gtid.getServerId().toString(), number, number));
     } else if (event.type() == RawEvent.TAGGED_GTID) {
       id =
           SourcePosition.Gtids.of(

@@ -21,6 +21,7 @@ public final class SourceServer implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
   private static final int FETCHED_ROWS = 64;
+  private static final int FIRST_EVENT_OFFSET = 4;
 
   /** Receives the current row of a result. */
   public interface RowAction {
@@ -157,6 +158,27 @@ public final class SourceServer implements AutoCloseable {
     }
     List<String> status = binlogStatus();
     return new SourcePosition.FileOffset(status.get(0), Long.parseLong(status.get(1)));
+  }
+
+  /** Returns whether a binlog file has no transaction before a position. */
+  public boolean startsAt(String file, SourcePosition position) {
+    if (position instanceof SourcePosition.FileOffset at) {
+      return at.offset() <= FIRST_EVENT_OFFSET;
+    }
+    SourcePosition start =
+        isMariaDb()
+            ? SourcePosition.Domains.of(
+                value(
+                    "SELECT binlog_gtid_pos(%s, %d)".formatted(literal(file), FIRST_EVENT_OFFSET)))
+            : SourcePosition.Gtids.of(
+                value("SHOW BINLOG EVENTS IN " + literal(file) + " LIMIT 1, 1"));
+    return start.contains(position);
+  }
+
+  /** Returns whether MySQL reports transactions after a position that its binlog does not have. */
+  public boolean hasPurgedAfter(SourcePosition position) {
+    return position instanceof SourcePosition.Gtids
+        && !position.contains(SourcePosition.Gtids.of(value("SELECT @@GLOBAL.gtid_purged")));
   }
 
   /** Returns the file, the offset, and the lists of logged and of ignored databases. */

@@ -11,6 +11,8 @@ import java.util.Set;
  * @param source the URL, without a password
  * @param server the identity of the server that was last read
  * @param owner the timestamp at which the running process took over
+ * @param file the creation time of the binlog file at the position, by the identity of its server;
+ *     empty before the first file is read
  * @param collation the default of the source's database at the position
  * @param prepared the tables that each prepared XA transaction has changed
  * @param currentMillis the replica has all transactions that the source had committed by this time
@@ -21,6 +23,7 @@ public record ReplicationState(
     String server,
     long owner,
     SourcePosition position,
+    Map<String, Long> file,
     String collation,
     Map<String, Set<String>> prepared,
     long currentMillis,
@@ -35,6 +38,7 @@ public record ReplicationState(
         newServer,
         newOwner,
         position,
+        file,
         collation,
         prepared,
         currentMillis,
@@ -43,7 +47,30 @@ public record ReplicationState(
 
   public ReplicationState at(SourcePosition reached, long newCurrentMillis, long nowMillis) {
     return new ReplicationState(
-        source, database, server, owner, reached, collation, prepared, newCurrentMillis, nowMillis);
+        source,
+        database,
+        server,
+        owner,
+        reached,
+        file,
+        collation,
+        prepared,
+        newCurrentMillis,
+        nowMillis);
+  }
+
+  public ReplicationState inFile(String identity, long createdSeconds) {
+    return new ReplicationState(
+        source,
+        database,
+        server,
+        owner,
+        position,
+        Map.of(identity, createdSeconds),
+        collation,
+        prepared,
+        currentMillis,
+        updatedMillis);
   }
 
   public ReplicationState with(String newCollation, Map<String, Set<String>> newPrepared) {
@@ -53,6 +80,7 @@ public record ReplicationState(
         server,
         owner,
         position,
+        file,
         newCollation,
         newPrepared,
         currentMillis,
