@@ -54,7 +54,8 @@ services:
   sql:
     <<: *server
     hostname: sql
-    command: [sql-server, --insecure, "--pd=pd:2379", --root-password-file=/run/secrets/password]
+    # No load balancer needs time to notice that this server stops.
+    command: [sql-server, --insecure, "--pd=pd:2379", --root-password-file=/run/secrets/password, --set=shutdown.grace-period=0s]
     mem_limit: 2560m
     ports: ["127.0.0.1:4000:4000", "127.0.0.1:4001:4001"]
     volumes: ["sql:/var/lib/arrowraft"]

@@ -74,6 +74,8 @@ sql:
   serviceType: ClusterIP
   # The limit for temporary files, such as Spark's shuffle files.
   scratchSize: 20Gi
+  # Must exceed the sum of the settings shutdown.grace-period (10 s) and shutdown.drain-timeout (30 s).
+  terminationGracePeriodSeconds: 60
   # The contents of sql.toml.
   config: ""
   # The heap and the caches are derived from the memory limit.

@@ -47,7 +47,7 @@ spec:
   automountServiceAccountToken: false
   # Service links would define variables such as ARROWRAFT_PD_PORT in every pod.
   enableServiceLinks: false
-  terminationGracePeriodSeconds: 60
+  terminationGracePeriodSeconds: {{ $own.terminationGracePeriodSeconds | default 60 }}
   securityContext:
     runAsNonRoot: true
     runAsUser: 10001
@@ -133,12 +133,6 @@ spec:
         periodSeconds: 5
         timeoutSeconds: 10
         failureThreshold: 3
-      {{- if $sql }}
-      # Keep serving until the Service has stopped sending new connections to this pod.
-      lifecycle:
-        preStop:
-          exec: {command: [sleep, "5"]}
-      {{- end }}
       resources:
         {{- toYaml $own.resources | nindent 8 }}
       securityContext:

@@ -61,7 +61,11 @@ public final class OneStoreCluster implements AutoCloseable {
     return store.node().address();
   }
 
-  public void stopStore() {
+  public String storeStatusAddress() { return store.statusAddress(); }
+
+public void stopPd() { pd.close(); }
+
+public void stopStore() {
     store.close();
   }
 

@@ -1,5 +1,7 @@
 package io.arrowraft.pd.http;
 
+import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.rpc.http.HealthProbes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,8 +45,7 @@ final class MemberRoutes {
     this.loop = new LoopRequestRunner(loop);
   }
 
-  void add(HttpRoutes.Builder builder) {
-    builder
+  void add(HttpRoutes.Builder builder, TimeSource time) { new HealthProbes(() -> takeSnapshot().thenApply(MemberRoutes::unreadyReason), time).addTo(builder)
         .get(API + "/members", (request, parts) -> takeSnapshot().thenApply(MemberRoutes::list))
         .get(API + "/leader", (request, parts) -> takeSnapshot().thenApply(MemberRoutes::leader))
         .get(API + "/health", (request, parts) -> members.health().thenApply(MemberRoutes::health))
@@ -149,7 +150,11 @@ final class MemberRoutes {
     return json(list);
   }
 
-  private static HttpResult plainHealth(MembershipSnapshot snapshot) {
+  private static Optional<String> unreadyReason(MembershipSnapshot snapshot) {
+ return snapshot.leader().isPresent() ? Optional.empty() : Optional.of("This member knows no leader: it is starting, an election is in progress, or it cannot reach a majority.");
+ }
+
+ private static HttpResult plainHealth(MembershipSnapshot snapshot) {
     // Respond with 503 if there is no leader: load balancers and probes check only the HTTP
     // status.
     return snapshot.leader().isPresent()

@@ -62,7 +62,7 @@ public final class PdHttp implements HttpHandler {
     this.time = time;
     this.tasks = new HttpTasks(leader, loop, pool);
     HttpRoutes.Builder builder = HttpRoutes.builder();
-    new MemberRoutes(members, loop).add(builder);
+    new MemberRoutes(members, loop).add(builder, time);
     addCluster(builder);
     new StoreRoutes(leader, tasks, time).add(builder);
     new UnsafeRecoveryRoutes(new UnsafeRecovery(leader, members.client(), loop, time), tasks)

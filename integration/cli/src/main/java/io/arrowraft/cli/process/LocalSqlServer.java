@@ -1,5 +1,6 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.config.Setting;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.MachineResources;
 import io.arrowraft.config.SettingSource;
@@ -37,7 +38,8 @@ public record LocalSqlServer(Configuration settings) {
             SqlSettings.HEAP,
             Math.min(HEAP_BYTES_MAX, settings.get(SqlSettings.HEAP)));
     // No other server takes the clients in the meantime.
-    settings = settings.with(SettingSource.LOCAL_CLUSTER, SqlSettings.WARM_UP_TIME, Duration.ZERO);
+    for (Setting<Duration> wait : List.of(SqlSettings.WARM_UP_TIME, SqlSettings.SHUTDOWN_GRACE, SqlSettings.DRAIN_TIMEOUT)) {
+ settings = settings.with(SettingSource.LOCAL_CLUSTER, wait, Duration.ZERO); }
     if (port != null || pdPort != SharedDefaults.PD_PORT) {
       int first = port == null ? pdPort + PD_DISTANCE : port;
       SettingSource source =

@@ -81,6 +81,6 @@ public final class SqlServerCommand implements Callable<Integer> {
         SqlServerProcess.start(
             SqlSettings.inJvm(settings, JvmSizes.current()), ProcessMeters.prometheus());
     spec.commandLine().getOut().println(process.describePorts());
-    return serving.serve(process, new CompletableFuture<>());
+    return serving.serve(process::shutDown, new CompletableFuture<>());
   }
 }

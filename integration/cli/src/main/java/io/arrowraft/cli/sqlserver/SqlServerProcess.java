@@ -1,5 +1,10 @@
 package io.arrowraft.cli.sqlserver;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.Optional;
+import io.arrowraft.runtime.Deadline;
+import io.arrowraft.rpc.http.HealthProbes;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.arrowraft.config.ConfigJson;
 import io.arrowraft.config.Configuration;
@@ -25,11 +30,21 @@ import java.util.concurrent.CompletionStage;
 
 /** A running SQL server: the engine, both protocols and the status port. */
 public final class SqlServerProcess implements AutoCloseable {
-  private final OpenResources opened = new OpenResources();
+  private static final Logger LOG = LoggerFactory.getLogger(SqlServerProcess.class);
+ private static final Duration PROBE_INTERVAL_MAX = Duration.ofMinutes(1);
+
+ private enum Phase { STARTING, SERVING, STOPPING }
+
+ private final OpenResources opened = new OpenResources();
   private final Configuration settings;
   private MysqlServer mysql;
   private FlightSqlServer flight;
   private RpcServer status;
+ private SqlEngine engine;
+ private volatile Phase phase = Phase.STARTING;
+
+ /** Until then, a load balancer is assumed to be probing the server. */
+ private volatile Deadline watchedUntil = Deadline.after(Duration.ZERO, SystemTime.INSTANCE);
 
   private SqlServerProcess(Configuration settings) {
     this.settings = settings;
@@ -48,7 +63,8 @@ public final class SqlServerProcess implements AutoCloseable {
   }
 
   private void open(Telemetry telemetry) {
-    SqlEngine engine = opened.add(SqlEngine.start(settings, telemetry.meters()));
+    openStatus(telemetry);
+    engine = opened.add(SqlEngine.start(settings, telemetry.meters()));
     engine.warmUp();
     mysql = opened.add(MysqlServer.start(engine));
     flight = opened.add(FlightSqlServer.start(engine));
@@ -56,15 +72,20 @@ public final class SqlServerProcess implements AutoCloseable {
         .add(new NodeGauges(telemetry.meters(), SystemTime.INSTANCE, security(settings)))
         .addCertificate(
             "sql", settings.get(SqlSettings.TLS_CERT_PATH), settings.get(SqlSettings.TLS_KEY_PATH));
+    phase = Phase.SERVING;
+  }
+
+  private void openStatus(Telemetry telemetry) {
+    HealthProbes probes = HealthProbes.of(this::unreadyReason, SystemTime.INSTANCE);
     HttpRoutes routes =
-        HttpRoutes.builder()
+        probes.addTo(HttpRoutes.builder())
             .get(
                 "/metrics",
                 (request, parts) -> done(HttpResult.metrics(telemetry.exposition().get())))
             .get(
                 "/config",
                 (request, parts) -> done(HttpResult.json(ConfigJson.tree(settings).toString())))
-            .get("/status", (request, parts) -> done(HttpResult.json(statusJson())))
+            .get("/status", (request, parts) -> probes.ready())
             .build();
     status =
         new HttpServers("sql", GrpcTransportOptions.defaults().withSecurity(security(settings)))
@@ -72,16 +93,17 @@ public final class SqlServerProcess implements AutoCloseable {
     opened.add(() -> status.close(Duration.ZERO));
   }
 
-  private static CompletionStage<HttpResult> done(HttpResult result) {
-    return CompletableFuture.completedFuture(result);
+  private Optional<String> unreadyReason() {
+    watchedUntil = Deadline.after(PROBE_INTERVAL_MAX, SystemTime.INSTANCE);
+    return switch (phase) {
+      case STARTING -> Optional.of("The server is starting.");
+      case SERVING -> engine.accounts().clusterProblem();
+      case STOPPING -> Optional.of("The server is shutting down.");
+    };
   }
 
-  private String statusJson() {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("port", mysql.port())
-        .put("flight_port", flight.port())
-        .toString();
+  private static CompletionStage<HttpResult> done(HttpResult result) {
+    return CompletableFuture.completedFuture(result);
   }
 
   /** Returns the cluster's TLS options, which also protect the status port. */
@@ -106,7 +128,25 @@ public final class SqlServerProcess implements AutoCloseable {
         .formatted(host, mysql.port(), host, flight.port(), statusAddress());
   }
 
-  /** Closes the ports, and rolls back the open transactions. */
+  /** Becomes unready, waits for load balancers and then for open transactions, and closes. */
+  void shutDown() throws InterruptedException {
+    phase = Phase.STOPPING;
+    try {
+      if (!watchedUntil.isExpired(SystemTime.INSTANCE)) {
+        Thread.sleep(settings.get(SqlSettings.SHUTDOWN_GRACE).toMillis());
+      }
+      mysql.stopAccepting();
+      Duration timeout = settings.get(SqlSettings.DRAIN_TIMEOUT);
+      int left = engine.drain(timeout);
+      if (left > 0 && !timeout.isZero()) {
+        LOG.atWarn().addKeyValue("sessions", left).log("Aborting sessions after shutdown.drain-timeout");
+      }
+    } finally {
+      close();
+    }
+  }
+
+/** Closes the ports, and rolls back the open transactions. */
   @Override
   public void close() {
     opened.close();

@@ -1,5 +1,6 @@
 package io.arrowraft.sql;
 
+import java.time.Duration;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
@@ -125,6 +126,19 @@ public final class SqlEngine implements AutoCloseable {
           .run(context.client());
     }
   }
+
+  /**
+   * Rejects new sessions and waits for the others to end. The protocols close each session as soon
+   * as it is {@linkplain SqlSession#isIdle idle}.
+   *
+   * @return the number of sessions that are still open after the timeout
+   */
+  public int drain(Duration timeout) throws InterruptedException { return sessions.drain(timeout); }
+
+  public boolean isDraining() { return sessions.isDraining(); }
+
+  /** Fails with {@link SqlError#SERVER_SHUTDOWN} once {@link #drain} has been called. */
+  public void requireNotDraining() { sessions.requireNotDraining(); }
 
   SessionRegistry sessions() {
     return sessions;

@@ -263,7 +263,10 @@ public final class SqlSession implements AutoCloseable {
     return state.transaction().isOpen();
   }
 
-  public boolean isAutocommit() {
+  /** Returns whether closing the session would abort neither a transaction nor a statement. */
+ public boolean isIdle() { return !inTransaction() && state.running() == null; }
+
+ public boolean isAutocommit() {
     return state.variables().isOn(SystemVariable.AUTOCOMMIT);
   }
 

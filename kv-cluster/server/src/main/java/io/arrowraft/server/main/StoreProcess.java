@@ -1,5 +1,6 @@
 package io.arrowraft.server.main;
 
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.pd.client.PdClient;
@@ -64,6 +65,8 @@ public final class StoreProcess implements AutoCloseable {
 
   /** State shown by the status endpoint; null unless the store is serving. */
   private volatile Serving serving;
+
+ private volatile boolean stopping;
 
   private record Serving(
       long clusterId, StoreNode node, OnlineConfig online, CatchUpCheck catchUp) {}
@@ -148,7 +151,7 @@ public final class StoreProcess implements AutoCloseable {
    * @param clusterStops completes when the other stores are stopping too
    */
   public void leave(CompletableFuture<Void> clusterStops) {
-    if (clusterStops.isDone()) {
+    stopping = true; if (clusterStops.isDone()) {
       return;
     }
     Blocking.await(
@@ -312,7 +315,7 @@ public final class StoreProcess implements AutoCloseable {
             this::shown,
             telemetry.meters(),
             telemetry.exposition(),
-            loops.newPool("store-status", 1, STATUS_REQUESTS_MAX));
+            loops.newPool("store-status", 1, STATUS_REQUESTS_MAX), HealthProbes.of(this::unreadyReason, SystemTime.INSTANCE));
     RpcServer bound =
         new HttpServers(name, transport(config))
             .bind(ServerSettings.host(requested), ServerSettings.port(requested), http);
@@ -331,12 +334,21 @@ public final class StoreProcess implements AutoCloseable {
                     now.node().address(),
                     now.node().regions().regions(),
                     now.node().replicas().unavailable(),
-                    Optional.of(now.online()),
-                    now.catchUp()::remaining));
+                    Optional.of(now.online()))); }
+
+  private Optional<String> unreadyReason() {
+    Serving now = serving;
+    if (stopping || now == null) {
+      return Optional.of(stopping ? "The store is shutting down." : "The store is starting.");
+    }
+    int behind = now.catchUp().remaining();
+    return behind > 0
+        ? Optional.of("Replicas that have not caught up since the start: " + behind)
+        : now.node().heartbeatFailure().map("The heartbeat to the placement driver failed: "::concat);
   }
 
   private void stopNode() {
-    serving = null;
+    stopping = true; serving = null;
     Blocking.await(
         node.stop(),
         STOP_TIMEOUT,

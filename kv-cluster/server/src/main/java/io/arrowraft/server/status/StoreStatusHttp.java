@@ -1,5 +1,6 @@
 package io.arrowraft.server.status;
 
+import io.arrowraft.rpc.http.HealthProbes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,7 +44,6 @@ public final class StoreStatusHttp implements HttpHandler {
    *
    * @param clusterId the cluster id, unsigned
    * @param online the store's online configuration; empty if settings cannot be changed
-   * @param catchingUp returns the number of replicas that have not caught up since the start
    */
   public record Serving(
       long clusterId,
@@ -51,15 +51,14 @@ public final class StoreStatusHttp implements HttpHandler {
       String address,
       List<RegionView> regions,
       List<UnavailableReplica> unavailable,
-      Optional<OnlineConfig> online,
-      IntSupplier catchingUp) {
+      Optional<OnlineConfig> online) {
     public Serving {
       regions = List.copyOf(regions);
       unavailable = List.copyOf(unavailable);
     }
 
     public Serving(long clusterId, long storeId, String address, List<RegionView> regions) {
-      this(clusterId, storeId, address, regions, List.of(), Optional.empty(), () -> 0);
+      this(clusterId, storeId, address, regions, List.of(), Optional.empty());
     }
   }
 
@@ -88,7 +87,7 @@ public final class StoreStatusHttp implements HttpHandler {
       Supplier<Optional<Serving>> store,
       MeterRegistry meters,
       Supplier<String> exposition,
-      Executor pool) {
+      Executor pool, HealthProbes probes) {
     this.initial = initial;
     this.version = version;
     this.store = store;
@@ -97,13 +96,13 @@ public final class StoreStatusHttp implements HttpHandler {
     this.meters = meters;
     this.pool = pool;
     this.routes =
-        HttpRoutes.builder()
+        probes.addTo(HttpRoutes.builder())
             .get("/metrics", (request, parts) -> onPool(this::metrics))
             .get("/config", (request, parts) -> onPool(this::config))
             .get("/config/settings", (request, parts) -> onPool(this::details))
             .post("/config", (request, parts) -> onPool(() -> change(request.body())))
             .get("/status", (request, parts) -> onPool(() -> serving(this::status)))
-            .get("/ready", (request, parts) -> onPool(this::ready))
+            
             .get("/regions", (request, parts) -> onPool(() -> serving(StoreStatusHttp::regions)))
             .build();
   }
@@ -140,12 +139,7 @@ public final class StoreStatusHttp implements HttpHandler {
                     503, "The store is not serving: it is still starting, or has stopped."));
   }
 
-  private HttpResult ready() {
-    int behind = store.get().map(serving -> serving.catchingUp().getAsInt()).orElse(0);
-    return behind > 0
-        ? HttpResult.error(503, "Replicas that have not caught up since the start: " + behind)
-        : serving(serving -> object().put("ready", true));
-  }
+  
 
   private HttpResult metrics() {
     store.get().ifPresent(serving -> gauges.refresh(serving.regions()));

@@ -59,6 +59,7 @@ final class StoreHeartbeats {
   private Timer storeTimer;
   private Timer regionTimer;
   private boolean stopped;
+ private volatile Optional<String> lastFailure = Optional.empty();
 
   /**
    * The store that the heartbeats describe.
@@ -128,7 +129,10 @@ final class StoreHeartbeats {
     return removed;
   }
 
-  private Duration partInterval() {
+  /** Returns why the latest store heartbeat failed. Any thread may call it. */
+ Optional<String> lastFailure() { return lastFailure; }
+
+ private Duration partInterval() {
     return config.regionHeartbeat().dividedBy(parts);
   }
 
@@ -167,8 +171,8 @@ final class StoreHeartbeats {
     pd.storeHeartbeat(stats(usage))
         .whenComplete(
             (response, failure) -> {
-              if (failure != null) {
-                onFailure(Async.cause(failure));
+              lastFailure = Optional.ofNullable(failure).map(each -> Async.cause(each).getMessage());
+ if (failure != null) { onFailure(Async.cause(failure));
               } else {
                 callbacks
                     .clusterVersion()

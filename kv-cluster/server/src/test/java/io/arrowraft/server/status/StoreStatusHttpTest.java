@@ -1,5 +1,6 @@
 package io.arrowraft.server.status;
 
+import io.arrowraft.rpc.http.HealthProbes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -36,26 +37,20 @@ class StoreStatusHttpTest {
           () -> store,
           meters,
           () -> "regions " + meters.get("arrowraft_store_regions").gauge().value(),
-          task -> pool.execute(task));
+          task -> pool.execute(task), HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
 
   @Test
-  void readyOnceEveryReplicaHasServedARead() throws Exception {
-    assertThat(get("/ready").status()).isEqualTo(503);
+  void caughtUpOnceEveryReplicaHasServedARead() {
     InMemoryRegions regions = new InMemoryRegions();
     regions.addRegion(2, "m", "");
     CatchUpCheck check = new CatchUpCheck(regions, SystemTime.INSTANCE);
-    store =
-        Optional.of(
-            new StoreStatusHttp.Serving(
-                1, 7, "a:1", List.of(), List.of(), Optional.empty(), check::remaining));
 
     regions.setIsolated(true);
-    assertThat(get("/ready").status()).isEqualTo(503);
-    assertThat(get("/ready").body()).contains("not caught up since the start: 2");
+    assertThat(check.remaining()).isEqualTo(2);
     regions.setIsolated(false);
-    assertThat(get("/ready").status()).isEqualTo(200);
+    assertThat(check.remaining()).isZero();
     regions.setIsolated(true);
-    assertThat(get("/ready").status()).as("after a later failure").isEqualTo(200);
+    assertThat(check.remaining()).as("after a later failure").isZero();
     assertThat(regions.openSnapshots()).isZero();
   }
 
@@ -96,7 +91,7 @@ class StoreStatusHttpTest {
     store =
         Optional.of(
             new StoreStatusHttp.Serving(
-                1, 7, "a:1", List.of(), List.of(replica), Optional.empty(), () -> 0));
+                1, 7, "a:1", List.of(), List.of(replica), Optional.empty()));
 
     JsonNode status = json(get("/status"));
 

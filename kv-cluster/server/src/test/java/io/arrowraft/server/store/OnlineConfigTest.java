@@ -1,5 +1,7 @@
 package io.arrowraft.server.store;
 
+import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.rpc.http.HealthProbes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -56,10 +58,9 @@ class OnlineConfigTest {
             () ->
                 Optional.of(
                     new StoreStatusHttp.Serving(
-                        77, 1, "a:1", List.of(), List.of(), Optional.of(online), () -> 0)),
+                        77, 1, "a:1", List.of(), List.of(), Optional.of(online))),
             new SimpleMeterRegistry(),
-            () -> "",
-            Runnable::run);
+            () -> "", Runnable::run, HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
   }
 
   @AfterEach

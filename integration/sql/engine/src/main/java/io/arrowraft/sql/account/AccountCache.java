@@ -27,13 +27,18 @@ final class AccountCache implements AutoCloseable {
   static final String ROOT = "root";
 
   private static final Logger LOG = LoggerFactory.getLogger(AccountCache.class);
-  private static final UserAccount INITIAL_ROOT =
+  /** Longer than an election, which must not take all servers out of a load balancer. */
+ private static final Duration OUTAGE = Duration.ofSeconds(5);
+
+ private static final UserAccount INITIAL_ROOT =
       new UserAccount(ROOT, 0, Optional.empty(), GrantScope.CLUSTER.all());
 
   /**
    * @param verifiedNanos when the latest read that confirmed the users began
    */
   private record State(Snapshot snapshot, long verifiedNanos) {}
+
+  private record Attempt(String step, long sinceNanos) {}
 
   private final AsyncClient client;
   private final UserAccounts stored;
@@ -47,6 +52,9 @@ final class AccountCache implements AutoCloseable {
             return thread;
           });
   private volatile State state;
+
+  /** What the refreshes have been unable to do, and since when; null if the latest succeeded. */
+  private volatile Attempt attempt;
 
   /** Confined to the refreshing thread. */
   private boolean failing;
@@ -78,10 +86,23 @@ final class AccountCache implements AutoCloseable {
   void refresh() {
     long began = nanoTime.getAsLong();
     State known = state;
+    Attempt failed = attempt;
+    long since = failed == null ? began : failed.sinceNanos();
+    attempt = new Attempt("get a timestamp from the placement driver", since);
     TransactionalReader reader = client.await(client.snapshot());
+    attempt = new Attempt("read the catalog", since);
     boolean unchanged =
         known != null && client.await(stored.version(reader)) == known.snapshot.version();
     install(unchanged ? known.snapshot : client.await(stored.read(reader)), began);
+    attempt = null;
+  }
+
+  Optional<String> clusterProblem() {
+    Attempt current = attempt;
+    Duration taken = Duration.ofNanos(current == null ? 0 : nanoTime.getAsLong() - current.sinceNanos());
+    return taken.compareTo(OUTAGE) > 0
+        ? Optional.of("The server has been unable to %s for %d s.".formatted(current.step(), taken.toSeconds()))
+        : Optional.empty();
   }
 
   private void poll() {

@@ -42,7 +42,7 @@ public final class SqlSettings {
   public static final Setting<Integer> STATUS_PORT =
       Setting.integer("status-port", 10_080)
           .range(0, 65_535)
-          .description("HTTP port that serves /metrics, /status and /config.");
+          .description("HTTP port that serves /live, /ready, /metrics and /config.");
 
   public static final Setting<String> LOG_LEVEL =
       Setting.string("log.level", "warn")
@@ -54,6 +54,16 @@ public final class SqlSettings {
           .range("0s", "10m")
           .description(
               "Longest time for which a starting server reads a few rows of an existing table, so that the JVM compiles its code before the ports open.");
+
+  public static final Setting<Duration> SHUTDOWN_GRACE =
+      Setting.duration("shutdown.grace-period", "10s")
+          .range("0s", "10m")
+          .description("How long a stopping server reports that it is not ready but still accepts connections, so that load balancers notice. It is skipped if /ready has not been requested for a minute.");
+
+  public static final Setting<Duration> DRAIN_TIMEOUT =
+      Setting.duration("shutdown.drain-timeout", "30s")
+          .range("0s", "24h")
+          .description("How long a stopping server waits, after the grace period, for statements and transactions to finish. It then rolls them back.");
 
   // Sessions.
 

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.runtime.Deadline;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.catalog.row.TableHandle;
@@ -60,7 +62,9 @@ public final class SessionRegistry implements AutoCloseable {
    */
   private long nextId = new SecureRandom().nextInt(1 << 30) + 1L;
 
-  public SessionRegistry(EngineContext engine) {
+  private volatile boolean draining;
+
+ public SessionRegistry(EngineContext engine) {
     this.engine = engine;
     this.memory = new StatementMemoryPool(engine.settings());
     this.clients =
@@ -117,7 +121,8 @@ public final class SessionRegistry implements AutoCloseable {
   /** Registers a new session, unless the server has reached its limit. */
   public synchronized ClientSession open(
       long id, SqlUser user, Dialect dialect, String address, Runnable disconnect) {
-    int limit = engine.settings().get(SqlSettings.SESSIONS_MAX);
+    requireNotDraining();
+ int limit = engine.settings().get(SqlSettings.SESSIONS_MAX);
     if (sessions.size() >= limit) {
       throw SqlError.TOO_MANY_CONNECTIONS.exception(
           "Too many connections: the server allows %d. Close some, or increase the setting %s.",
@@ -128,8 +133,29 @@ public final class SessionRegistry implements AutoCloseable {
     return session;
   }
 
-  public void remove(ClientSession session) {
+  public synchronized void remove(ClientSession session) {
     sessions.remove(session.id(), session);
+    notifyAll();
+  }
+
+  /** Rejects new sessions, waits for the others to end, and returns how many have not. */
+  public synchronized int drain(Duration timeout) throws InterruptedException {
+    draining = true;
+    Deadline deadline = Deadline.after(timeout, SystemTime.INSTANCE);
+    while (!sessions.isEmpty() && !deadline.isExpired(SystemTime.INSTANCE)) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline.remaining(SystemTime.INSTANCE).toNanos());
+    }
+    return sessions.size();
+  }
+
+  public boolean isDraining() {
+    return draining;
+  }
+
+  public void requireNotDraining() {
+    if (draining) {
+      throw SqlError.SERVER_SHUTDOWN.exception("Server shutdown in progress. Connect to another server.");
+    }
   }
 
   /** Returns the sessions, ordered by id. */

@@ -94,7 +94,8 @@ final class FlightErrors {
       case DEADLOCK, LOCK_WAIT_TIMEOUT, LOCK_NOT_AVAILABLE -> Status.ABORTED;
       case TOO_MANY_CONNECTIONS, MEMORY_LIMIT -> Status.RESOURCE_EXHAUSTED;
       case STATEMENT_TIMEOUT -> Status.DEADLINE_EXCEEDED;
-      case INTERRUPTED -> Status.CANCELLED;
+      case SERVER_SHUTDOWN -> Status.UNAVAILABLE;
+ case INTERRUPTED -> Status.CANCELLED;
       case UNSUPPORTED -> Status.UNIMPLEMENTED;
       case INTERNAL -> Status.INTERNAL;
       default -> error.sqlState().startsWith("40") ? Status.ABORTED : Status.INVALID_ARGUMENT;

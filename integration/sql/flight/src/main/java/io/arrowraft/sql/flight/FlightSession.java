@@ -76,8 +76,8 @@ final class FlightSession implements AutoCloseable {
   <T> T execute(Function<SqlSession, T> statements) {
     return inspect(
         session -> {
-          results.bufferRemainder();
-          checkCancelled();
+          if (!session.inTransaction()) { resources.engine().requireNotDraining(); }
+ results.bufferRemainder(); checkCancelled();
           defects.restrict(session);
           return statements.apply(session);
         });
@@ -234,6 +234,11 @@ final class FlightSession implements AutoCloseable {
 
   /** Expires the session and its results. Does not block. */
   void enforceTimeouts() {
+    if (resources.engine().isDraining() && lock.tryLock()) {
+      try {
+        if (sql.isIdle() && results.isEmpty()) { close(); }
+      } finally { lock.unlock(); }
+    }
     boolean abandoned =
         isDisconnected() && idleNanos() > 0 && (inTransaction || results.isActive());
     if (abandoned

@@ -104,7 +104,10 @@ final class OpenResults {
     }
   }
 
-  /** Returns whether a query is running. */
+  /** Returns whether the client has read all results. */
+ boolean isEmpty() { return all().stream().allMatch(ResultCursor::isDiscarded); }
+
+ /** Returns whether a query is running. */
   boolean isActive() {
     ResultCursor cursor = latest;
     return cursor != null && cursor.isRunning();

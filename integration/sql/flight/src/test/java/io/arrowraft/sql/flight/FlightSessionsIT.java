@@ -1,5 +1,7 @@
 package io.arrowraft.sql.flight;
 
+import org.apache.arrow.flight.FlightStatusCode;
+import java.util.List;
 import static io.arrowraft.sql.flight.FlightTestClient.ALLOCATOR;
 import static io.arrowraft.sql.flight.FlightTestClient.SERVER;
 import static io.arrowraft.sql.flight.FlightTestClient.await;
@@ -96,7 +98,29 @@ class FlightSessionsIT {
   }
 
   @Test
-  void clientsThatExitWithoutClosingDoNotUseUpTheSessions() {
+  void drainWaitsForTransactionsAndUnreadResults() throws InterruptedException {
+    try (SqlEngine engine = SqlEngine.start(SqlFixture.settings(), new SimpleMeterRegistry());
+        FlightSqlServer server = FlightSqlServer.start(engine)) {
+      FlightTestClient idle = FlightTestClient.connect(server, namespace);
+      FlightTestClient reader = FlightTestClient.connect(server, namespace);
+      FlightTestClient writer = FlightTestClient.connect(server, namespace);
+      FlightInfo unread = reader.sql().execute("SELECT n FROM t");
+      writer.run("BEGIN", "UPDATE t SET n = 1");
+
+      while (engine.drain(Duration.ofMillis(10)) > 2) {
+        assertThat(writer.rows("SELECT n FROM t")).containsExactly("1");
+      }
+
+      fails(FlightStatusCode.UNAVAILABLE, SqlError.SERVER_SHUTDOWN, () -> reader.run("DELETE FROM t"));
+      assertThat(reader.rows(unread)).containsExactly("0");
+      writer.run("COMMIT");
+      assertThat(engine.drain(Duration.ofMinutes(1))).isZero();
+      assertThat(root.rows("SELECT n FROM t")).containsExactly("1");
+      List.of(idle, reader, writer).forEach(FlightTestClient::drop);
+    }
+  }
+
+@Test void clientsThatExitWithoutClosingDoNotUseUpTheSessions() {
     withServer(
         SqlFixture.settings().with(SqlSettings.SESSIONS_MAX, 8),
         server -> {

@@ -104,7 +104,9 @@ final class ConnectionCommands implements AutoCloseable {
     }
   }
 
-  /** Returns how long the connection may wait for a command. */
+  boolean isIdle() { return session.isIdle(); }
+
+/** Returns how long the connection may wait for a command. */
   long idleNanos() {
     return idleNanos;
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.mysql;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlErrors;
@@ -32,6 +33,12 @@ final class MysqlConnection {
 
   /** Clients pass it to {@code KILL}, so it is also the id of the session. */
   private final long id;
+
+  /**
+   * Set while closing the connection would lose no work. The thread that clears it decides: either
+   * the command that has arrived runs, or the connection is closed, but never both.
+   */
+  private final AtomicBoolean idle = new AtomicBoolean();
 
   private Login login;
 
@@ -103,9 +110,19 @@ final class MysqlConnection {
   /** Sends the previous response and runs the next command. Returns false if the client quits. */
   private boolean serveCommand() throws IOException {
     out.flush();
+    boolean wasIdle = commands.isIdle();
+    if (wasIdle && server.engine().isDraining()) {
+      return false;
+    }
+    idle.set(wasIdle);
     socket.awaitCommand(commands.idleNanos());
     Payload request = readRequest();
     int command = request.int1();
+    // A dump never ends, and its replica resumes it on another server.
+    boolean dump = command == ConnectionCommands.BINLOG_DUMP || command == ConnectionCommands.BINLOG_DUMP_GTID;
+    if (wasIdle && !dump && !idle.getAndSet(false)) {
+      return false;
+    }
     server.commands().increment();
     if (command == ConnectionCommands.CHANGE_USER) {
       // If the new login fails, the connection is closed, so that it cannot be used for guessing.
@@ -140,7 +157,8 @@ final class MysqlConnection {
 
   /** Enforces deadlines, and cancels the statement of a closed connection. Called by the timer. */
   void check(Executor threads) {
-    socket.check(threads);
+    if (server.engine().isDraining() && idle.getAndSet(false)) { socket.close(); }
+ socket.check(threads);
     ConnectionCommands open = commands;
     if (open != null && socket.isClosed()) {
       open.abort();

@@ -225,12 +225,21 @@ public final class MysqlServer implements AutoCloseable {
     }
   }
 
-  /** Closes all connections and waits for their sessions to end. It does not close the engine. */
+  /** Closes the port, so that a load balancer retries on another server. */
+  public void stopAccepting() {
+    try {
+      listener.close();
+    } catch (IOException failure) {
+      throw new UncheckedIOException("Failed to close the MySQL port", failure);
+    }
+  }
+
+/** Closes all connections and waits for their sessions to end. It does not close the engine. */
   @Override
   public void close() {
     try {
-      listener.close();
-      // No connection can start after this call.
+      stopAccepting();
+ // No connection can start after this call.
       threads.shutdown();
       connections.forEach(MysqlConnection::disconnect);
       if (!threads.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -238,8 +247,6 @@ public final class MysqlServer implements AutoCloseable {
             .addKeyValue("connections", connections.size())
             .log("Some MySQL connections did not end in time");
       }
-    } catch (IOException failure) {
-      throw new UncheckedIOException("Failed to close the MySQL port", failure);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {

@@ -1,5 +1,6 @@
 package io.arrowraft.simulation.cluster;
 
+import io.arrowraft.rpc.http.HealthProbes;
 import com.google.protobuf.ByteString;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.pd.client.PdClient;
@@ -172,12 +173,11 @@ final class SimulatedStore implements SimulatedMachine {
                         node.address(),
                         node.regions().regions(),
                         node.replicas().unavailable(),
-                        Optional.of(online),
-                        () -> 0))
+                        Optional.of(online)))
                 : Optional.empty(),
         environment.meters(),
         () -> "",
-        environment.loops().newPool("status", 1, HTTP_QUEUE_MAX)::execute);
+        environment.loops().newPool("status", 1, HTTP_QUEUE_MAX)::execute, HealthProbes.of(Optional::empty, environment.time()));
   }
 
   /** Attaches a change stream consumer to each process that starts serving from now on. */
