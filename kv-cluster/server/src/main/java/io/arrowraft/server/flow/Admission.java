@@ -25,8 +25,7 @@ public sealed interface Admission {
     }
   }
 
-  /** The write is rejected because the disk is nearly full. */
-  record NoSpace(String reason) implements Admission {}
+  
 
   Admission NOW = new Now();
 }

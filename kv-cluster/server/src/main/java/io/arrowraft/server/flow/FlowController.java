@@ -1,5 +1,6 @@
 package io.arrowraft.server.flow;
 
+import java.util.function.Supplier;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.region.BusyCause;
@@ -52,6 +53,7 @@ public final class FlowController {
   private volatile double severity;
   private volatile String cause = "";
   private volatile String noSpace = "";
+ private volatile SpaceClass firstRejected = SpaceClass.DATA;
   private volatile long queuedMax = Long.MAX_VALUE;
 
   /** Whether a write was rejected since the last probe because the queue was full. */
@@ -166,14 +168,22 @@ public final class FlowController {
     return noSpace;
   }
 
-  /**
+  /** Returns why a write is rejected for lack of disk space, or an empty string if it is not. */
+ public String checkSpace(Supplier<SpaceClass> write) {
+   String reason = noSpace;
+   if (reason.isEmpty() || write.get().compareTo(firstRejected) < 0) { return ""; }
+   rejected.increment();
+   return reason;
+ }
+
+ /**
    * Decides whether to admit a write.
    *
    * @param bytes size of the write
    * @param addsData false for a write that frees space or completes a transaction
    * @param queued number of writes already queued or running
    * @param priority a high-priority write bypasses queueing and throttling, but is still rejected
-   *     if the engine is overloaded or the disk is nearly full. A low-priority write can use only
+   *     if the engine is overloaded. A low-priority write can use only
    *     half of the queue and of the throttling delay, and has its own rate limit
    */
   public Admission admit(long bytes, boolean addsData, long queued, Priority priority) {
@@ -189,11 +199,7 @@ public final class FlowController {
     if (!addsData) {
       return Admission.NOW;
     }
-    String full = noSpace;
-    if (!full.isEmpty()) {
-      rejected.increment();
-      return new Admission.NoSpace(full);
-    }
+    
     admittedBytes.add(bytes);
     double now = severity;
     if (now >= 1) {
@@ -355,8 +361,10 @@ public final class FlowController {
    * Updates the disk space status.
    *
    * @param reason why new data must be rejected; empty if there is enough space
+   * @param rejecting the most essential class of writes that is then rejected
    */
-  public void observeSpace(String reason) {
+  public void observeSpace(String reason, SpaceClass rejecting) {
+    firstRejected = rejecting;
     noSpace = reason;
   }
 }

@@ -1,5 +1,9 @@
 package io.arrowraft.server.main;
 
+import io.arrowraft.storage.rocks.DeletionCompaction;
+import io.arrowraft.server.store.DiskSpace;
+import java.util.List;
+import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.SettingSource;
@@ -217,7 +221,11 @@ public final class StoreProcess implements AutoCloseable {
                     settings.get(ThreadSettings.BACKGROUND_CORES))));
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, telemetry.meters());
-    opened.add(LockCompaction.start(data, config.disk().locks(), loops.newLoop("lock-compaction")));
+    EventLoop compactions = loops.newLoop("compaction");
+ opened.add(LockCompaction.start(data, config.disk().locks(), compactions));
+ for (RocksEngine engine : List.of(data, logEngine)) {
+   opened.add(DeletionCompaction.start(engine, () -> isLowOnSpace(root, config), compactions));
+ }
     PdClientConfig pdConfig = PdClientConfig.defaults(settings.get(ServerSettings.PD_ENDPOINTS));
     PdClient pd =
         opened.add(
@@ -270,7 +278,13 @@ public final class StoreProcess implements AutoCloseable {
             new CatchUpCheck(node.regions(), SystemTime.INSTANCE));
   }
 
-  private static RocksOptions dataOptions(Configuration settings) {
+  /** Holds earlier than the rejection of new data, which timely compactions may prevent. */
+ private static boolean isLowOnSpace(Path root, StoreConfig config) {
+   DiskSpace.Usage usage = new FileDiskSpace(root).measure();
+   return usage.availableBytes() < config.disk().lowSpaceBytes(usage.capacityBytes()) * 5 / 4;
+ }
+
+ private static RocksOptions dataOptions(Configuration settings) {
     return RocksOptions.dataDefaults()
         .withReplicas()
         .withWriteBufferBytes(settings.get(MemorySettings.WRITE_BUFFER))

@@ -1,5 +1,6 @@
 package io.arrowraft.server.store;
 
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.raft.log.LogStore;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.Timer;
@@ -140,14 +141,14 @@ final class PressureProbe {
                   : "Disk space has recovered; accepting new data again");
     }
     spare.accept(Math.max(0, usage.availableBytes() - low));
+    // Deletions stop early enough to leave space for the compactions that make them effective.
+    boolean critical = usage.availableBytes() < low / 2;
+    String remedy = critical ? "Drop or truncate a table, wait for garbage collection" : "Delete data";
     flow.observeSpace(
         isLow
-            ? "Only "
-                + usage.availableBytes()
-                + " bytes are left on the disk of this store, and the last "
-                + low
-                + " are reserved for operations that free space. Delete data, or add a store or a"
-                + " disk."
-            : "");
+            ? "Only %d bytes are left on the disk of this store, and the last %d are reserved for operations that free space. %s, or add a store or a disk."
+                .formatted(usage.availableBytes(), low, remedy)
+            : "",
+        critical ? SpaceClass.DELETION : SpaceClass.DATA);
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.server.txn;
 
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.server.region.QueryKind;
@@ -78,8 +79,11 @@ record TxnCommand<V>(
    */
   @Override
   public boolean addsData() {
-    return command instanceof Prewrite || command instanceof Flush;
-  }
+    return command instanceof Prewrite || command instanceof Flush; }
+
+ @Override public SpaceClass spaceClass() {
+   return SpaceClass.of((command instanceof Flush flush ? flush.prewrite() : (Prewrite) command).mutations());
+ }
 
   @Override
   public WriteOutcome<TxnResult<V>> evaluate(RegionSnapshot snapshot) {

@@ -171,13 +171,13 @@ public final class WriteScheduler {
           byteSize,
           RegionErrors.serverIsBusy(BusyCause.BUDGET_IN_USE, "too many bytes of pending writes"));
     }
-    Admission admission = flow.admit(byteSize, command.addsData(), pending, request.priority());
+    String noSpace = command.addsData() ? flow.checkSpace(command::spaceClass) : "";
+ if (!noSpace.isEmpty()) { return reject(request, byteSize, RegionErrors.diskFull(regions.storeId(), noSpace)); }
+ Admission admission = flow.admit(byteSize, command.addsData(), pending, request.priority());
     if (admission instanceof Admission.Busy busy) {
       return reject(request, byteSize, busy.error());
     }
-    if (admission instanceof Admission.NoSpace noSpace) {
-      return reject(request, byteSize, RegionErrors.diskFull(regions.storeId(), noSpace.reason()));
-    }
+    
     EventLoop loop = loops.get(shardOf(request));
     PendingWrite<R> task =
         new PendingWrite<>(

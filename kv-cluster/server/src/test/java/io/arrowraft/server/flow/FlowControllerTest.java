@@ -1,5 +1,11 @@
 package io.arrowraft.server.flow;
 
+import io.arrowraft.storage.txn.PessimisticGuard;
+import io.arrowraft.storage.txn.Prewrite;
+import io.arrowraft.storage.txn.PrewriteMutation.Operation;
+import io.arrowraft.storage.txn.PrewriteMutation;
+import io.arrowraft.keys.Bytes;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,8 +66,7 @@ class FlowControllerTest {
 
     observe(TOO_MUCH);
     assertThat(flow.admit(1, true, 1, Priority.HIGH)).isInstanceOf(Admission.Busy.class);
-    flow.observeSpace("only 5 bytes are left");
-    assertThat(flow.admit(1, true, 1, Priority.HIGH)).isInstanceOf(Admission.NoSpace.class);
+    
   }
 
   @Test
@@ -219,14 +224,27 @@ class FlowControllerTest {
   }
 
   @Test
-  void rejectsOnlyWritesThatAddDataWhenDiskIsNearlyFull() {
-    flow.observeSpace("only 5 bytes are left");
+  void rejectsDataBeforeDeletionsAndNeverTheCatalogAsTheDiskFills() {
+    flow.observeSpace("low", SpaceClass.DATA);
+    assertThat(space(Operation.DELETE, "t1", Operation.INSERT, "t2")).isEqualTo("low");
+    assertThat(space(Operation.PUT, "m/arrowraft/job/1", Operation.PUT, "m/other")).isEqualTo("low");
+    assertThat(space(Operation.DELETE, "t1", Operation.LOCK, "t2")).isEmpty();
+    assertThat(space(Operation.PUT, "m/arrowraft/binlog/1", Operation.DELETE, "t1")).isEmpty();
 
-    assertThat(flow.admit(1, true, 1, Priority.NORMAL))
-        .isEqualTo(new Admission.NoSpace("only 5 bytes are left"));
-    assertThat(flow.admit(1, false, 1, Priority.NORMAL)).isEqualTo(Admission.NOW);
-    flow.observeSpace("");
-    assertThat(flow.admit(1, true, 1, Priority.NORMAL)).isEqualTo(Admission.NOW);
+    flow.observeSpace("critical", SpaceClass.DELETION);
+    assertThat(space(Operation.DELETE, "t1", Operation.LOCK, "t2")).isEqualTo("critical");
+    assertThat(space(Operation.PUT, "m/arrowraft/job/1", Operation.DELETE, "m/arrowraft/table/a")).isEmpty();
+
+    flow.observeSpace("", SpaceClass.DATA);
+    assertThat(space(Operation.PUT, "t1", Operation.PUT, "t2")).isEmpty();
+  }
+
+  private String space(Operation first, String firstKey, Operation second, String secondKey) {
+    return flow.checkSpace(() -> SpaceClass.of(List.of(mutation(first, firstKey), mutation(second, secondKey))));
+  }
+
+  private static PrewriteMutation mutation(Operation operation, String key) {
+    return new PrewriteMutation(operation, Bytes.ofUtf8(key), Bytes.EMPTY, Prewrite.Assertion.NONE, PessimisticGuard.NONE);
   }
 
   @Test

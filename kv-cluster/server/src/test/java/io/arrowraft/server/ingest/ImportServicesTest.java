@@ -1,5 +1,6 @@
 package io.arrowraft.server.ingest;
 
+import io.arrowraft.server.flow.SpaceClass;
 import static io.arrowraft.server.ingest.ImportFixture.meta;
 import static io.arrowraft.server.ingest.ImportFixture.raw;
 import static io.arrowraft.server.ingest.ImportFixture.versions;
@@ -274,7 +275,7 @@ class ImportServicesTest {
   void rejectsStagingAndIngestWhenDiskIsNearlyFull() {
     List<SSTMeta> metas =
         imports.write(meta("a", region()), versions(TS, "k", "v")).await(1).get(0).getMetasList();
-    flow.observeSpace("the disk is nearly full");
+    flow.observeSpace("the disk is nearly full", SpaceClass.DATA);
 
     RecordingStream<WriteResponse> rejectedStream =
         imports.write(meta("b", region()), versions(TS, "k", "v"));
@@ -334,7 +335,7 @@ class ImportServicesTest {
     assertThat(ingest(List.of())).isEmpty();
     flow.observe(new EnginePressure(1_000, 0, 0, false), 0);
     assertThat(ingest(List.of())).contains("busy");
-    flow.observeSpace("no room");
+    flow.observeSpace("no room", SpaceClass.DATA);
     assertThat(ingest(List.of())).contains("disk full: no room");
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.server.store;
 
+import io.arrowraft.server.flow.SpaceClass;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -75,7 +76,7 @@ class BackPressureTest {
 
   @Test
   void rejectsPutsButAcceptsDeletesWhenDiskIsNearlyFull() {
-    store.node.services().flow().observeSpace("12345 bytes are left");
+    store.node.services().flow().observeSpace("12345 bytes are left", SpaceClass.DATA);
     Error full = put("a");
 
     assertThat(full.getDiskFull().getStoreIdList()).isEqualTo(List.of(store.node.storeId()));

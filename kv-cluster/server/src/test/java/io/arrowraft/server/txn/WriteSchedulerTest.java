@@ -1,5 +1,6 @@
 package io.arrowraft.server.txn;
 
+import io.arrowraft.server.flow.SpaceClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,7 +163,7 @@ class WriteSchedulerTest {
    */
   @Test
   void returnsNotLeaderInsteadOfDiskFullAfterLeadershipLoss() {
-    scheduler.flow().observeSpace("5 bytes are left");
+    scheduler.flow().observeSpace("5 bytes are left", SpaceClass.DATA);
     assertThatThrownBy(() -> join(submit(new Increment("k"))))
         .isInstanceOfSatisfying(
             RegionErrorException.class,

@@ -31,7 +31,7 @@ public record PrewriteMutation(
       return this == INSERT || this == CHECK_NOT_EXISTS;
     }
 
-    boolean hasValue() {
+    public boolean hasValue() {
       return this == PUT || this == INSERT;
     }
   }
