@@ -57,9 +57,9 @@ class PdHttpTest {
     assertThat(json("/pd/api/v1/members").has("leader")).isFalse();
     assertThat(json("/pd/api/v1/health").at("/0/health").asBoolean()).isFalse();
     assertThat(get("/health").status()).isEqualTo(503);
-assertThat(get("/live").status()).isEqualTo(200);
-assertThat(get("/ready").status()).isEqualTo(503);
-assertThat(get("/ready").body()).contains("knows no leader");
+    assertThat(get("/live").status()).isEqualTo(200);
+    assertThat(get("/ready").status()).isEqualTo(503);
+    assertThat(get("/ready").body()).contains("knows no leader");
 
     harness.lead();
 
@@ -68,7 +68,7 @@ assertThat(get("/ready").body()).contains("knows no leader");
     assertThat(json("/pd/api/v1/members").at("/header/cluster_id").bigIntegerValue().toString())
         .isEqualTo(Long.toUnsignedString(harness.state.clusterId()));
     assertThat(json("/health").get("health").asText()).isEqualTo("true");
-assertThat(json("/ready").get("ready").asBoolean()).isTrue();
+    assertThat(json("/ready").get("ready").asBoolean()).isTrue();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.pd.state.PdCommand;
+import io.arrowraft.pd.testing.FakeCall;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.EtcdCommand;
 import io.arrowraft.proto.pd.EtcdLease;
@@ -46,6 +47,23 @@ class QuotasTest {
     assertRejected(hold("c", 60), "quota.max-service-safe-points");
     pd.loop.advance(Duration.ofSeconds(3));
     pd.loop.await(hold("c", 60));
+  }
+
+  @Test
+  void clientThatFillsItsShareOfServiceSafePointsBlocksNeitherOthersNorBackups() {
+    set("max-service-safe-points", "3");
+    set("max-service-safe-points-per-client", "2");
+    pd.loop.await(hold("a", 60, "/10.0.0.1:1"));
+    pd.loop.await(hold("b", 60, "/10.0.0.1:2"));
+
+    assertRejected(hold("c", 60, "/10.0.0.1:3"), "3 service safe points of this client");
+    pd.loop.await(hold("c", 60, "/10.0.0.2:1"));
+    pd.loop.await(hold("backup-1", 60, "/10.0.0.1:4"));
+  }
+
+  @Test
+  void rejectsEndlessServiceSafePoint() {
+    assertRejected(hold("a", Long.MAX_VALUE), "quota.max-service-safe-point-ttl is 3024000 s");
   }
 
   @Test
@@ -125,6 +143,10 @@ class QuotasTest {
   }
 
   private CompletableFuture<?> hold(String service, long seconds) {
+    return hold(service, seconds, "test");
+  }
+
+  private CompletableFuture<?> hold(String service, long seconds, String peer) {
     return pd.call(
         "UpdateServiceGCSafePoint",
         UpdateServiceGCSafePointRequest.newBuilder()
@@ -132,7 +154,8 @@ class QuotasTest {
             .setServiceId(PdHarness.key(service))
             .setTTL(seconds)
             .setSafePoint(5)
-            .build());
+            .build(),
+        new FakeCall(peer));
   }
 
   private CompletableFuture<?> put(Store store) {

@@ -61,11 +61,15 @@ public final class OneStoreCluster implements AutoCloseable {
     return store.node().address();
   }
 
-  public String storeStatusAddress() { return store.statusAddress(); }
+  public String storeStatusAddress() {
+    return store.statusAddress();
+  }
 
-public void stopPd() { pd.close(); }
+  public void stopPd() {
+    pd.close();
+  }
 
-public void stopStore() {
+  public void stopStore() {
     store.close();
   }
 

@@ -1,7 +1,5 @@
 package io.arrowraft.pd.http;
 
-import io.arrowraft.runtime.TimeSource;
-import io.arrowraft.rpc.http.HealthProbes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,11 +10,13 @@ import io.arrowraft.pd.member.MemberCalls;
 import io.arrowraft.pd.service.LoopRequestRunner;
 import io.arrowraft.pd.service.Member;
 import io.arrowraft.pd.state.PdResult;
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
+import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.ProtocolVersion;
 import io.arrowraft.runtime.rpc.RpcException;
 import java.util.List;
@@ -45,7 +45,9 @@ final class MemberRoutes {
     this.loop = new LoopRequestRunner(loop);
   }
 
-  void add(HttpRoutes.Builder builder, TimeSource time) { new HealthProbes(() -> takeSnapshot().thenApply(MemberRoutes::unreadyReason), time).addTo(builder)
+  void add(HttpRoutes.Builder builder, TimeSource time) {
+    new HealthProbes(() -> takeSnapshot().thenApply(MemberRoutes::unreadyReason), time)
+        .addTo(builder)
         .get(API + "/members", (request, parts) -> takeSnapshot().thenApply(MemberRoutes::list))
         .get(API + "/leader", (request, parts) -> takeSnapshot().thenApply(MemberRoutes::leader))
         .get(API + "/health", (request, parts) -> members.health().thenApply(MemberRoutes::health))
@@ -151,10 +153,13 @@ final class MemberRoutes {
   }
 
   private static Optional<String> unreadyReason(MembershipSnapshot snapshot) {
- return snapshot.leader().isPresent() ? Optional.empty() : Optional.of("This member knows no leader: it is starting, an election is in progress, or it cannot reach a majority.");
- }
+    return snapshot.leader().isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "This member knows no leader: it is starting, an election is in progress, or it cannot reach a majority.");
+  }
 
- private static HttpResult plainHealth(MembershipSnapshot snapshot) {
+  private static HttpResult plainHealth(MembershipSnapshot snapshot) {
     // Respond with 503 if there is no leader: load balancers and probes check only the HTTP
     // status.
     return snapshot.leader().isPresent()

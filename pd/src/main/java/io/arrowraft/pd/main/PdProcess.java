@@ -4,6 +4,7 @@ import io.arrowraft.pd.PlacementDriver;
 import io.arrowraft.pd.replication.ReplicatedState;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.settings.PdSettings;
+import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcRpcServers;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
@@ -218,6 +219,10 @@ public final class PdProcess implements AutoCloseable {
             environment,
             new GrpcRpcServers(config.name(), transport, SystemTime.INSTANCE)
                 .withMeters(telemetry.meters())
+                .withBudget(
+                    ConnectionBudget.forMemory(
+                            config.settings().get(PdSettings.DIRECT), SystemTime.INSTANCE)
+                        .measure(meters))
                 .withHttp(request -> http.handle(request)),
             client,
             new ReplicatedState.Storage(log, state));

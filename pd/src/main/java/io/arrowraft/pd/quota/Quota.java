@@ -12,6 +12,10 @@ public enum Quota {
       QuotaSettings.SERVICE_SAFE_POINTS,
       "service safe points",
       "Remove unused service safe points"),
+  SERVICE_SAFE_POINTS_PER_CLIENT(
+      QuotaSettings.SERVICE_SAFE_POINTS_PER_CLIENT,
+      "service safe points of this client",
+      "Remove unused service safe points"),
   STORES(QuotaSettings.STORES, "stores", "Remove tombstone stores"),
   REGIONS_PER_STORE(
       QuotaSettings.REGIONS_PER_STORE, "regions on one store", "Add stores, use fewer split keys"),

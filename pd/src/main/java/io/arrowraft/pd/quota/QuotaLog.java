@@ -1,5 +1,6 @@
 package io.arrowraft.pd.quota;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.pd.keyspace.Keyspaces;
 import io.arrowraft.pd.settings.EffectiveSettings;
 import io.arrowraft.pd.state.PdCommand;
@@ -25,6 +26,8 @@ import java.util.function.ToLongBiFunction;
 
 /** Proposes a command only if its result stays within all quotas. */
 public final class QuotaLog implements StateLog {
+  private static final ByteString BACKUP_PREFIX = ByteString.copyFromUtf8("backup-");
+
   /**
    * The effect of one command on one quota.
    *
@@ -83,13 +86,17 @@ public final class QuotaLog implements StateLog {
               .filter(
                   hold ->
                       hold.expiresAt() > c.now()
+                          && isOfBackup(hold.service()) == isOfBackup(c.service())
                           && !hold.service().equals(ServiceSafePointRecord.GC_WORKER))
               .toList();
       boolean creates =
           c.expiresAt() > c.now()
               && !c.service().equals(ServiceSafePointRecord.GC_WORKER)
               && live.stream().noneMatch(hold -> hold.service().equals(c.service()));
-      return List.of(new Demand(Quota.SERVICE_SAFE_POINTS, creates ? 1 : 0, live::size));
+      long own = live.stream().filter(hold -> hold.owner().equals(c.owner())).count();
+      return List.of(
+          new Demand(Quota.SERVICE_SAFE_POINTS, creates ? 1 : 0, live::size),
+          new Demand(Quota.SERVICE_SAFE_POINTS_PER_CLIENT, creates ? 1 : 0, () -> own));
     }
     if (command instanceof PdCommand.PutStore c && state.store(c.store().getId()).isEmpty()) {
       return List.of(new Demand(Quota.STORES, 1, () -> state.stores().size()));
@@ -107,6 +114,11 @@ public final class QuotaLog implements StateLog {
           demand(Quota.METADATA_SIZE, c, QuotaLog::metadataBytes));
     }
     return List.of();
+  }
+
+  /** Backups have quotas of their own, because they often run on the host of another client. */
+  private static boolean isOfBackup(ByteString service) {
+    return service.startsWith(BACKUP_PREFIX);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.arrowraft.pd.service;
 
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.pd.settings.QuotaSettings;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
 import io.arrowraft.pd.state.ServiceSafePointRecord;
@@ -93,6 +94,7 @@ final class SafePointHandlers {
           RpcStatus.INVALID_ARGUMENT, "A service safe point requires a service id.");
     }
     if (!request.getServiceId().equals(ServiceSafePointRecord.GC_WORKER)) {
+      requireLimitedTtl(request.getTTL());
       return hold(request, ok, call);
     }
     // Require the permission for UpdateGCSafePoint: gc_worker's service safe point advances the
@@ -113,6 +115,22 @@ final class SafePointHandlers {
                     : hold(request, ok, call));
   }
 
+  private void requireLimitedTtl(long seconds) {
+    long max = leader.config().get(QuotaSettings.SERVICE_SAFE_POINT_TTL).toSeconds();
+    if (seconds > max) {
+      throw new RpcException(
+          RpcStatus.INVALID_ARGUMENT,
+          "The TTL of the service safe point is %d s, and %s is %d s. Use a shorter TTL and renew it, or raise the quota."
+              .formatted(seconds, QuotaSettings.SERVICE_SAFE_POINT_TTL.key(), max));
+    }
+  }
+
+  /** Returns the caller's identity or, without TLS, its address without the port. */
+  private static String owner(RpcCall call) {
+    String identity = call.caller().identity();
+    return identity.isEmpty() ? call.peer().replaceAll("^.*/|:\\d+$", "") : identity;
+  }
+
   private CompletionStage<UpdateServiceGCSafePointResponse> hold(
       UpdateServiceGCSafePointRequest request, ResponseHeader ok, RpcCall call) {
     long now = time.wallMillis() / 1000;
@@ -126,7 +144,7 @@ final class SafePointHandlers {
                 request.getSafePoint(),
                 expiresAt,
                 now,
-                call.caller().identity(),
+                owner(call),
                 !call.caller().may(Role.ADMINISTRATOR)))
         .thenApply(
             result -> {

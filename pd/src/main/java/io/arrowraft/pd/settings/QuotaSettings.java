@@ -1,6 +1,7 @@
 package io.arrowraft.pd.settings;
 
 import io.arrowraft.config.Setting;
+import java.time.Duration;
 
 /**
  * Quotas on the objects that clients can create. Lowering a quota does not remove existing objects;
@@ -10,8 +11,19 @@ public final class QuotaSettings {
   public static final Setting<Integer> SERVICE_SAFE_POINTS =
       count("quota.max-service-safe-points", 10_000)
           .description(
-              "Maximum number of unexpired service safe points. Each running Spark query, stream"
-                  + " and backup uses one.");
+              "Maximum number of unexpired service safe points. Each running Spark query and stream uses one. Those of backups are counted separately.");
+
+  public static final Setting<Integer> SERVICE_SAFE_POINTS_PER_CLIENT =
+      count("quota.max-service-safe-points-per-client", 2_500)
+          .description(
+              "Maximum number of unexpired service safe points of one certificate name or, without TLS, of one host. Those of backups are counted separately.");
+
+  public static final Setting<Duration> SERVICE_SAFE_POINT_TTL =
+      Setting.duration("quota.max-service-safe-point-ttl", "840h")
+          .range("1h", "876000h")
+          .online()
+          .description(
+              "Maximum time for which a service safe point holds back garbage collection without being renewed.");
 
   public static final Setting<Integer> STORES =
       count("quota.max-stores", 2_000)

@@ -80,7 +80,7 @@ public sealed interface PdCommand {
    * @param expiresAt expiry in seconds since the epoch; 0 removes the safe point, and {@link
    *     Long#MAX_VALUE} never expires
    * @param now creation time of the command, in seconds since the epoch
-   * @param owner the identity of the caller; empty without TLS
+   * @param owner the identity of the caller, or its host without TLS
    * @param ownOnly whether to reject the command if another identity owns the safe point
    */
   record UpdateServiceSafePoint(

@@ -1,8 +1,8 @@
 package io.arrowraft.cli.process;
 
-import io.arrowraft.config.Setting;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.MachineResources;
+import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.sql.config.SqlSettings;
@@ -38,8 +38,10 @@ public record LocalSqlServer(Configuration settings) {
             SqlSettings.HEAP,
             Math.min(HEAP_BYTES_MAX, settings.get(SqlSettings.HEAP)));
     // No other server takes the clients in the meantime.
-    for (Setting<Duration> wait : List.of(SqlSettings.WARM_UP_TIME, SqlSettings.SHUTDOWN_GRACE, SqlSettings.DRAIN_TIMEOUT)) {
- settings = settings.with(SettingSource.LOCAL_CLUSTER, wait, Duration.ZERO); }
+    for (Setting<Duration> wait :
+        List.of(SqlSettings.WARM_UP_TIME, SqlSettings.SHUTDOWN_GRACE, SqlSettings.DRAIN_TIMEOUT)) {
+      settings = settings.with(SettingSource.LOCAL_CLUSTER, wait, Duration.ZERO);
+    }
     if (port != null || pdPort != SharedDefaults.PD_PORT) {
       int first = port == null ? pdPort + PD_DISTANCE : port;
       SettingSource source =

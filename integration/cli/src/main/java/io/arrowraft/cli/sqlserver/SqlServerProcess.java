@@ -1,20 +1,16 @@
 package io.arrowraft.cli.sqlserver;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Optional;
-import io.arrowraft.runtime.Deadline;
-import io.arrowraft.rpc.http.HealthProbes;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.arrowraft.config.ConfigJson;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.HttpServers;
 import io.arrowraft.rpc.grpc.NodeGauges;
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
 import io.arrowraft.rpc.http.Telemetry;
+import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.security.SecurityOptions;
@@ -25,26 +21,33 @@ import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.flight.FlightSqlServer;
 import io.arrowraft.sql.mysql.MysqlServer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A running SQL server: the engine, both protocols and the status port. */
 public final class SqlServerProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlServerProcess.class);
- private static final Duration PROBE_INTERVAL_MAX = Duration.ofMinutes(1);
+  private static final Duration PROBE_INTERVAL_MAX = Duration.ofMinutes(1);
 
- private enum Phase { STARTING, SERVING, STOPPING }
+  private enum Phase {
+    STARTING,
+    SERVING,
+    STOPPING
+  }
 
- private final OpenResources opened = new OpenResources();
+  private final OpenResources opened = new OpenResources();
   private final Configuration settings;
   private MysqlServer mysql;
   private FlightSqlServer flight;
   private RpcServer status;
- private SqlEngine engine;
- private volatile Phase phase = Phase.STARTING;
+  private SqlEngine engine;
+  private volatile Phase phase = Phase.STARTING;
 
- /** Until then, a load balancer is assumed to be probing the server. */
- private volatile Deadline watchedUntil = Deadline.after(Duration.ZERO, SystemTime.INSTANCE);
+  /** Until then, a load balancer is assumed to be probing the server. */
+  private volatile Deadline watchedUntil = Deadline.after(Duration.ZERO, SystemTime.INSTANCE);
 
   private SqlServerProcess(Configuration settings) {
     this.settings = settings;
@@ -78,7 +81,8 @@ public final class SqlServerProcess implements AutoCloseable {
   private void openStatus(Telemetry telemetry) {
     HealthProbes probes = HealthProbes.of(this::unreadyReason, SystemTime.INSTANCE);
     HttpRoutes routes =
-        probes.addTo(HttpRoutes.builder())
+        probes
+            .addTo(HttpRoutes.builder())
             .get(
                 "/metrics",
                 (request, parts) -> done(HttpResult.metrics(telemetry.exposition().get())))
@@ -139,14 +143,16 @@ public final class SqlServerProcess implements AutoCloseable {
       Duration timeout = settings.get(SqlSettings.DRAIN_TIMEOUT);
       int left = engine.drain(timeout);
       if (left > 0 && !timeout.isZero()) {
-        LOG.atWarn().addKeyValue("sessions", left).log("Aborting sessions after shutdown.drain-timeout");
+        LOG.atWarn()
+            .addKeyValue("sessions", left)
+            .log("Aborting sessions after shutdown.drain-timeout");
       }
     } finally {
       close();
     }
   }
 
-/** Closes the ports, and rolls back the open transactions. */
+  /** Closes the ports, and rolls back the open transactions. */
   @Override
   public void close() {
     opened.close();

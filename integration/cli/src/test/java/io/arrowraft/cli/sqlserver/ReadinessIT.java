@@ -34,7 +34,13 @@ class ReadinessIT {
     SqlServerProcess server = SqlServerProcess.start(SETTINGS, ProcessMeters.prometheus());
     String address = server.statusAddress();
     assertThat(get(address, "/ready")).startsWith("HTTP/1.1 200");
-    Thread stopping = new Thread(new FutureTask<>(() -> { server.shutDown(); return null; }));
+    Thread stopping =
+        new Thread(
+            new FutureTask<>(
+                () -> {
+                  server.shutDown();
+                  return null;
+                }));
 
     stopping.start();
 
@@ -76,7 +82,9 @@ class ReadinessIT {
   private static String get(String address, String path) {
     try (Socket socket = new Socket("127.0.0.1", Integer.parseInt(address.split(":", -1)[1]))) {
       // HAProxy's default request has no Host header.
-      socket.getOutputStream().write(("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+      socket
+          .getOutputStream()
+          .write(("GET " + path + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);

@@ -1,10 +1,11 @@
 package io.arrowraft.sql;
 
-import java.time.Duration;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
 import io.arrowraft.pd.client.ZoneLabel;
+import io.arrowraft.rpc.budget.ConnectionBudget;
+import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.sql.account.SqlAccounts;
@@ -29,6 +30,7 @@ import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
 import io.arrowraft.sql.write.WriteExecutor;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +43,7 @@ public final class SqlEngine implements AutoCloseable {
   private final DdlCommands ddl;
 
   private final StatementMeters meters;
+  private final ConnectionBudget connections;
 
   private SqlEngine(EngineContext context) {
     this.context = context;
@@ -52,6 +55,13 @@ public final class SqlEngine implements AutoCloseable {
 
     this.meters = new StatementMeters(context.meters());
     this.sessions = new SessionRegistry(context);
+    Configuration settings = context.settings();
+    this.connections =
+        ConnectionBudget.forMemory(
+                settings.get(SqlSettings.CONNECTION_BUDGET),
+                settings.get(SqlSettings.DIRECT),
+                SystemTime.INSTANCE)
+            .measure(context.meters());
   }
 
   /** Connects to the cluster that the settings name. */
@@ -77,6 +87,11 @@ public final class SqlEngine implements AutoCloseable {
 
   public EngineContext context() {
     return context;
+  }
+
+  /** Returns the budget that both protocols share. */
+  public ConnectionBudget connections() {
+    return connections;
   }
 
   public DdlCommands ddl() {
@@ -133,12 +148,18 @@ public final class SqlEngine implements AutoCloseable {
    *
    * @return the number of sessions that are still open after the timeout
    */
-  public int drain(Duration timeout) throws InterruptedException { return sessions.drain(timeout); }
+  public int drain(Duration timeout) throws InterruptedException {
+    return sessions.drain(timeout);
+  }
 
-  public boolean isDraining() { return sessions.isDraining(); }
+  public boolean isDraining() {
+    return sessions.isDraining();
+  }
 
   /** Fails with {@link SqlError#SERVER_SHUTDOWN} once {@link #drain} has been called. */
-  public void requireNotDraining() { sessions.requireNotDraining(); }
+  public void requireNotDraining() {
+    sessions.requireNotDraining();
+  }
 
   SessionRegistry sessions() {
     return sessions;

@@ -264,9 +264,11 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /** Returns whether closing the session would abort neither a transaction nor a statement. */
- public boolean isIdle() { return !inTransaction() && state.running() == null; }
+  public boolean isIdle() {
+    return !inTransaction() && state.running() == null;
+  }
 
- public boolean isAutocommit() {
+  public boolean isAutocommit() {
     return state.variables().isOn(SystemVariable.AUTOCOMMIT);
   }
 

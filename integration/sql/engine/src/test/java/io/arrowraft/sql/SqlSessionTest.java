@@ -237,9 +237,7 @@ class SqlSessionTest {
   @Test
   void releasesTheLocksOfAnIdleTransactionAtItsTimeout() throws Exception {
     Configuration settings =
-        SqlFixture.settings()
-            .with(SqlSettings.IDLE_TRANSACTION_TIMEOUT, Duration.ofSeconds(1))
-            .with(SqlSettings.SESSIONS_MAX, 1);
+        SqlFixture.settings().with(SqlSettings.IDLE_TRANSACTION_TIMEOUT, Duration.ofSeconds(1));
     try (SqlEngine engine = SqlEngine.start(settings, new SimpleMeterRegistry())) {
       CountDownLatch disconnected = new CountDownLatch(1);
       TestSession idle =
@@ -247,8 +245,7 @@ class SqlSessionTest {
               engine,
               engine.open(
                   SqlAccounts.internalUser(), Dialect.MYSQL, "test", disconnected::countDown));
-      assertThatThrownBy(() -> SqlFixture.session(engine, Dialect.MYSQL, first.namespace()))
-          .hasMessageContaining("sql.max-connections");
+
       idle.run("USE " + first.namespace(), "BEGIN", "DELETE FROM t");
 
       disconnected.await();

@@ -95,6 +95,7 @@ final class GrpcCall implements RpcCall {
   @Override
   public void expedite() {
     inbound().expedite();
+    call.getAttributes().get(PartialRequests.ACCOUNT).grantReserve();
   }
 
   /** Returns the read limits of the connection on which the call arrived. */

@@ -1,6 +1,7 @@
 package io.arrowraft.rpc.grpc;
 
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.rpc.grpc.tls.ServerTls;
 import io.arrowraft.rpc.http.CsrfGuard;
 import io.arrowraft.rpc.http.HttpHandler;
@@ -38,6 +39,8 @@ public final class GrpcRpcServers implements RpcServers {
   /** The shared I/O threads. If empty, each server starts its own. */
   private final Optional<IoThreads> shared;
 
+  private final ConnectionBudget budget;
+
   /**
    * Creates a server factory.
    *
@@ -45,7 +48,14 @@ public final class GrpcRpcServers implements RpcServers {
    * @param time the clock used to convert callers' timeouts into deadlines for handlers
    */
   public GrpcRpcServers(String name, GrpcTransportOptions options, TimeSource time) {
-    this(name, options, time, Optional.empty(), Optional.empty(), Optional.empty());
+    this(
+        name,
+        options,
+        time,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        ConnectionBudget.forMemory(Runtime.getRuntime().maxMemory(), time));
   }
 
   private GrpcRpcServers(
@@ -54,7 +64,9 @@ public final class GrpcRpcServers implements RpcServers {
       TimeSource time,
       Optional<HttpHandler> http,
       Optional<MeterRegistry> meters,
-      Optional<IoThreads> shared) {
+      Optional<IoThreads> shared,
+      ConnectionBudget budget) {
+    this.budget = budget;
     this.name = name;
     this.options = options;
     this.time = time;
@@ -65,17 +77,22 @@ public final class GrpcRpcServers implements RpcServers {
 
   /** Returns a copy whose servers use the given threads, which must outlive them. */
   public GrpcRpcServers withThreads(IoThreads threads) {
-    return new GrpcRpcServers(name, options, time, http, meters, Optional.of(threads));
+    return new GrpcRpcServers(name, options, time, http, meters, Optional.of(threads), budget);
   }
 
   /** Returns a copy whose servers also serve HTTP/1.1 on their gRPC port. */
   public GrpcRpcServers withHttp(HttpHandler handler) {
-    return new GrpcRpcServers(name, options, time, Optional.of(handler), meters, shared);
+    return new GrpcRpcServers(name, options, time, Optional.of(handler), meters, shared, budget);
   }
 
   /** Returns a copy whose servers record call counts and latencies per method. */
   public GrpcRpcServers withMeters(MeterRegistry registry) {
-    return new GrpcRpcServers(name, options, time, http, Optional.of(registry), shared);
+    return new GrpcRpcServers(name, options, time, http, Optional.of(registry), shared, budget);
+  }
+
+  /** Returns a copy whose servers share the given budget. */
+  public GrpcRpcServers withBudget(ConnectionBudget ofProcess) {
+    return new GrpcRpcServers(name, options, time, http, meters, shared, ofProcess);
   }
 
   @Override
@@ -123,7 +140,7 @@ public final class GrpcRpcServers implements RpcServers {
             .bossEventLoopGroup(ioThreads.group())
             .workerEventLoopGroup(ioThreads.group())
             .protocolNegotiator(
-                new InboundLimitNegotiator(negotiator, options.flowControlWindowBytes()))
+                new InboundLimitNegotiator(negotiator, options.flowControlWindowBytes(), budget))
             .directExecutor()
             .maxInboundMessageSize(options.inboundMessageBytesMax())
             .flowControlWindow(options.requestWindowBytes())
@@ -133,6 +150,7 @@ public final class GrpcRpcServers implements RpcServers {
             .addService(
                 RequestMarshaller.checked(
                     new HealthStatusManager().getHealthService().bindService()));
+    PartialRequests.install(builder);
     meters.ifPresent(
         registry -> builder.intercept(new MetricCollectingServerInterceptor(registry)));
     services.forEach(service -> builder.addService(definition(service, ioThreads, audit)));

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles one HTTP/1.1 request and then closes the connection. Administrative requests are
- * infrequent, so connections are not reused and need no further resource limits.
+ * infrequent, so connections are not reused.
  */
 final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
@@ -81,6 +81,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
   static List<ChannelHandler> handlers(
       HttpHandler handler, CsrfGuard guard, Caller caller, AuditLog audit) {
     return List.of(
+        new BudgetedChannel(),
         new ReadTimeoutHandler(SECONDS_MAX, TimeUnit.SECONDS),
         new HttpServerCodec(
             new HttpDecoderConfig().setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)),
@@ -95,6 +96,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
       return;
     }
     received = true;
+    BudgetedChannel.account(context.channel()).onRequest();
     boolean head = message.method().equals(HttpMethod.HEAD);
     if (message.decoderResult().cause() instanceof TooLongHttpLineException) {
       String error = "The request line is longer than %d bytes. Shorten the path and the query.";

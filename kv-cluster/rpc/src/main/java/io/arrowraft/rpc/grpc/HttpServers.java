@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.rpc.grpc.tls.ServerTls;
 import io.arrowraft.rpc.http.CsrfGuard;
 import io.arrowraft.rpc.http.HttpHandler;
@@ -25,6 +26,10 @@ import java.util.function.BiConsumer;
 
 /** Creates HTTP servers on dedicated ports. Thread-safe. */
 public final class HttpServers {
+  // A status port has a small budget of its own, so that database clients cannot displace probes.
+  private static final int CONNECTIONS_MAX = 256;
+  private static final long BUFFERED_BYTES_MAX = 16L << 20;
+
   private final String name;
   private final GrpcTransportOptions options;
 
@@ -59,6 +64,8 @@ public final class HttpServers {
         (channel, caller) ->
             HttpExchange.handlers(handler, guard, caller, audit)
                 .forEach(channel.pipeline()::addLast);
+    ConnectionBudget budget =
+        new ConnectionBudget(CONNECTIONS_MAX, BUFFERED_BYTES_MAX, SystemTime.INSTANCE);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(thread.group())
@@ -67,6 +74,7 @@ public final class HttpServers {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    BudgetedChannel.open(channel, budget);
                     if (tls.isPresent()) {
                       channel.pipeline().addLast(tls.get().newHandler(channel.alloc()));
                       channel.pipeline().addLast(new AfterHandshake(tls.get(), exchange));
@@ -105,7 +113,9 @@ public final class HttpServers {
         super.userEventTriggered(context, event);
       } else if (end.isSuccess()) {
         SslHandler ssl = context.pipeline().get(SslHandler.class);
-        exchange.accept(context.channel(), tls.caller(ssl.engine().getSession()));
+        Caller caller = tls.caller(ssl.engine().getSession());
+        BudgetedChannel.onHandshake(context.channel(), caller);
+        exchange.accept(context.channel(), caller);
         context.pipeline().remove(this);
       } else {
         tls.reject(context.channel(), end.cause());

@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
@@ -11,17 +12,21 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 
 /**
- * Creates an {@link InboundLimit} for each server connection and exposes it to calls as a transport
- * attribute.
+ * Creates an {@link InboundLimit} and an account in the budget for each server connection, and
+ * exposes them to calls as transport attributes.
  */
 final class InboundLimitNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
   static final Attributes.Key<InboundLimit> LIMIT = Attributes.Key.create("inbound-share");
 
   private final InternalProtocolNegotiator.ProtocolNegotiator next;
   private final int expeditedWindowBytes;
+  private final ConnectionBudget budget;
 
   InboundLimitNegotiator(
-      InternalProtocolNegotiator.ProtocolNegotiator next, int expeditedWindowBytes) {
+      InternalProtocolNegotiator.ProtocolNegotiator next,
+      int expeditedWindowBytes,
+      ConnectionBudget budget) {
+    this.budget = budget;
     this.next = next;
     this.expeditedWindowBytes = expeditedWindowBytes;
   }
@@ -64,7 +69,10 @@ final class InboundLimitNegotiator implements InternalProtocolNegotiator.Protoco
       Attributes attributes =
           InternalProtocolNegotiationEvent.getAttributes(begin).toBuilder()
               .set(LIMIT, limit)
+              .set(PartialRequests.ACCOUNT, BudgetedChannel.open(context.channel(), budget))
               .build();
+      // Above gRPC's handler, where responses wait for the client's flow control window.
+      context.pipeline().addLast(new BudgetedChannel());
       context.pipeline().addAfter(context.name(), null, negotiation);
       context.fireUserEventTriggered(
           InternalProtocolNegotiationEvent.withAttributes(begin, attributes));

@@ -73,10 +73,12 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
 
     private void proceed(ChannelHandlerContext context) {
       SSLSession session = context.pipeline().get(SslHandler.class).engine().getSession();
+      Caller caller = tls.caller(session);
+      BudgetedChannel.onHandshake(context.channel(), caller);
       Attributes attributes =
           InternalProtocolNegotiationEvent.getAttributes(begin).toBuilder()
               .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session)
-              .set(CALLER, tls.caller(session))
+              .set(CALLER, caller)
               .build();
       context.pipeline().addAfter(context.name(), null, negotiation);
       context.fireUserEventTriggered(

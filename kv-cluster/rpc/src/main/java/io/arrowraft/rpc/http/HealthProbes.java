@@ -41,7 +41,9 @@ public final class HealthProbes {
 
   /** Adds both routes. */
   public HttpRoutes.Builder addTo(HttpRoutes.Builder routes) {
-    return routes.get("/live", (request, parts) -> live()).get("/ready", (request, parts) -> ready());
+    return routes
+        .get("/live", (request, parts) -> live())
+        .get("/ready", (request, parts) -> ready());
   }
 
   private synchronized CompletableFuture<HttpResult> live() {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class HealthProbesTest implements TimeSource {
   private final List<CompletableFuture<Optional<String>>> checks = new ArrayList<>();
-  private final HttpRoutes routes = new HealthProbes(this::check, this).addTo(HttpRoutes.builder()).build();
+  private final HttpRoutes routes =
+      new HealthProbes(this::check, this).addTo(HttpRoutes.builder()).build();
   private long seconds;
 
   @Test

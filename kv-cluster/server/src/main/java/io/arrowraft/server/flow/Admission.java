@@ -25,7 +25,5 @@ public sealed interface Admission {
     }
   }
 
-  
-
   Admission NOW = new Now();
 }

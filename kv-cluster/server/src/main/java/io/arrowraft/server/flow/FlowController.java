@@ -1,6 +1,5 @@
 package io.arrowraft.server.flow;
 
-import java.util.function.Supplier;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.region.BusyCause;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** Admission control for a store's writes. Thread-safe. */
 public final class FlowController {
@@ -53,7 +53,7 @@ public final class FlowController {
   private volatile double severity;
   private volatile String cause = "";
   private volatile String noSpace = "";
- private volatile SpaceClass firstRejected = SpaceClass.DATA;
+  private volatile SpaceClass firstRejected = SpaceClass.DATA;
   private volatile long queuedMax = Long.MAX_VALUE;
 
   /** Whether a write was rejected since the last probe because the queue was full. */
@@ -169,22 +169,24 @@ public final class FlowController {
   }
 
   /** Returns why a write is rejected for lack of disk space, or an empty string if it is not. */
- public String checkSpace(Supplier<SpaceClass> write) {
-   String reason = noSpace;
-   if (reason.isEmpty() || write.get().compareTo(firstRejected) < 0) { return ""; }
-   rejected.increment();
-   return reason;
- }
+  public String checkSpace(Supplier<SpaceClass> write) {
+    String reason = noSpace;
+    if (reason.isEmpty() || write.get().compareTo(firstRejected) < 0) {
+      return "";
+    }
+    rejected.increment();
+    return reason;
+  }
 
- /**
+  /**
    * Decides whether to admit a write.
    *
    * @param bytes size of the write
    * @param addsData false for a write that frees space or completes a transaction
    * @param queued number of writes already queued or running
    * @param priority a high-priority write bypasses queueing and throttling, but is still rejected
-   *     if the engine is overloaded. A low-priority write can use only
-   *     half of the queue and of the throttling delay, and has its own rate limit
+   *     if the engine is overloaded. A low-priority write can use only half of the queue and of the
+   *     throttling delay, and has its own rate limit
    */
   public Admission admit(long bytes, boolean addsData, long queued, Priority priority) {
     boolean urgent = priority == Priority.HIGH;
@@ -199,7 +201,7 @@ public final class FlowController {
     if (!addsData) {
       return Admission.NOW;
     }
-    
+
     admittedBytes.add(bytes);
     double now = severity;
     if (now >= 1) {

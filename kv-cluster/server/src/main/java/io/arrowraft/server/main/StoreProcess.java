@@ -1,24 +1,22 @@
 package io.arrowraft.server.main;
 
-import io.arrowraft.storage.rocks.DeletionCompaction;
-import io.arrowraft.server.store.DiskSpace;
-import java.util.List;
-import io.arrowraft.runtime.EventLoop;
-import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.SettingSource;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.RpcPdClient;
+import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcRpcServers;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.HttpServers;
 import io.arrowraft.rpc.grpc.IoThreads;
 import io.arrowraft.rpc.grpc.NodeGauges;
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.Environment;
+import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.rpc.RpcServer;
@@ -36,17 +34,20 @@ import io.arrowraft.server.settings.ThreadSettings;
 import io.arrowraft.server.status.CatchUpCheck;
 import io.arrowraft.server.status.OnlineConfig;
 import io.arrowraft.server.status.StoreStatusHttp;
+import io.arrowraft.server.store.DiskSpace;
 import io.arrowraft.server.store.StoreConfig;
 import io.arrowraft.server.store.StoreNode;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.raftlog.RaftLogEngine;
 import io.arrowraft.storage.rocks.DataDirectory;
+import io.arrowraft.storage.rocks.DeletionCompaction;
 import io.arrowraft.storage.rocks.LockCompaction;
 import io.arrowraft.storage.rocks.RocksEngine;
 import io.arrowraft.storage.rocks.RocksMemory;
 import io.arrowraft.storage.rocks.RocksOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -70,7 +71,7 @@ public final class StoreProcess implements AutoCloseable {
   /** State shown by the status endpoint; null unless the store is serving. */
   private volatile Serving serving;
 
- private volatile boolean stopping;
+  private volatile boolean stopping;
 
   private record Serving(
       long clusterId, StoreNode node, OnlineConfig online, CatchUpCheck catchUp) {}
@@ -155,7 +156,8 @@ public final class StoreProcess implements AutoCloseable {
    * @param clusterStops completes when the other stores are stopping too
    */
   public void leave(CompletableFuture<Void> clusterStops) {
-    stopping = true; if (clusterStops.isDone()) {
+    stopping = true;
+    if (clusterStops.isDone()) {
       return;
     }
     Blocking.await(
@@ -222,10 +224,10 @@ public final class StoreProcess implements AutoCloseable {
     Environment environment =
         new Environment(SystemTime.INSTANCE, new SystemRandom(), loops, faults, telemetry.meters());
     EventLoop compactions = loops.newLoop("compaction");
- opened.add(LockCompaction.start(data, config.disk().locks(), compactions));
- for (RocksEngine engine : List.of(data, logEngine)) {
-   opened.add(DeletionCompaction.start(engine, () -> isLowOnSpace(root, config), compactions));
- }
+    opened.add(LockCompaction.start(data, config.disk().locks(), compactions));
+    for (RocksEngine engine : List.of(data, logEngine)) {
+      opened.add(DeletionCompaction.start(engine, () -> isLowOnSpace(root, config), compactions));
+    }
     PdClientConfig pdConfig = PdClientConfig.defaults(settings.get(ServerSettings.PD_ENDPOINTS));
     PdClient pd =
         opened.add(
@@ -250,6 +252,10 @@ public final class StoreProcess implements AutoCloseable {
             client,
             new GrpcRpcServers(name, transport, SystemTime.INSTANCE)
                 .withThreads(ioThreads)
+                .withBudget(
+                    ConnectionBudget.forMemory(
+                            settings.get(MemorySettings.DIRECT), SystemTime.INSTANCE)
+                        .measure(telemetry.meters()))
                 .withMeters(telemetry.meters()),
             pd,
             Optional.of(new FileDiskSpace(root)));
@@ -279,12 +285,12 @@ public final class StoreProcess implements AutoCloseable {
   }
 
   /** Holds earlier than the rejection of new data, which timely compactions may prevent. */
- private static boolean isLowOnSpace(Path root, StoreConfig config) {
-   DiskSpace.Usage usage = new FileDiskSpace(root).measure();
-   return usage.availableBytes() < config.disk().lowSpaceBytes(usage.capacityBytes()) * 5 / 4;
- }
+  private static boolean isLowOnSpace(Path root, StoreConfig config) {
+    DiskSpace.Usage usage = new FileDiskSpace(root).measure();
+    return usage.availableBytes() < config.disk().lowSpaceBytes(usage.capacityBytes()) * 5 / 4;
+  }
 
- private static RocksOptions dataOptions(Configuration settings) {
+  private static RocksOptions dataOptions(Configuration settings) {
     return RocksOptions.dataDefaults()
         .withReplicas()
         .withWriteBufferBytes(settings.get(MemorySettings.WRITE_BUFFER))
@@ -329,7 +335,8 @@ public final class StoreProcess implements AutoCloseable {
             this::shown,
             telemetry.meters(),
             telemetry.exposition(),
-            loops.newPool("store-status", 1, STATUS_REQUESTS_MAX), HealthProbes.of(this::unreadyReason, SystemTime.INSTANCE));
+            loops.newPool("store-status", 1, STATUS_REQUESTS_MAX),
+            HealthProbes.of(this::unreadyReason, SystemTime.INSTANCE));
     RpcServer bound =
         new HttpServers(name, transport(config))
             .bind(ServerSettings.host(requested), ServerSettings.port(requested), http);
@@ -348,7 +355,8 @@ public final class StoreProcess implements AutoCloseable {
                     now.node().address(),
                     now.node().regions().regions(),
                     now.node().replicas().unavailable(),
-                    Optional.of(now.online()))); }
+                    Optional.of(now.online())));
+  }
 
   private Optional<String> unreadyReason() {
     Serving now = serving;
@@ -358,11 +366,14 @@ public final class StoreProcess implements AutoCloseable {
     int behind = now.catchUp().remaining();
     return behind > 0
         ? Optional.of("Replicas that have not caught up since the start: " + behind)
-        : now.node().heartbeatFailure().map("The heartbeat to the placement driver failed: "::concat);
+        : now.node()
+            .heartbeatFailure()
+            .map("The heartbeat to the placement driver failed: "::concat);
   }
 
   private void stopNode() {
-    stopping = true; serving = null;
+    stopping = true;
+    serving = null;
     Blocking.await(
         node.stop(),
         STOP_TIMEOUT,

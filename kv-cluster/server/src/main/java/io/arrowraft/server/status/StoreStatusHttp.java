@@ -1,6 +1,5 @@
 package io.arrowraft.server.status;
 
-import io.arrowraft.rpc.http.HealthProbes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,6 +11,7 @@ import io.arrowraft.config.ConfigJson;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.SettingChange;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
@@ -31,7 +31,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Serves the HTTP endpoints on a store's status address. */
@@ -87,7 +86,8 @@ public final class StoreStatusHttp implements HttpHandler {
       Supplier<Optional<Serving>> store,
       MeterRegistry meters,
       Supplier<String> exposition,
-      Executor pool, HealthProbes probes) {
+      Executor pool,
+      HealthProbes probes) {
     this.initial = initial;
     this.version = version;
     this.store = store;
@@ -96,13 +96,13 @@ public final class StoreStatusHttp implements HttpHandler {
     this.meters = meters;
     this.pool = pool;
     this.routes =
-        probes.addTo(HttpRoutes.builder())
+        probes
+            .addTo(HttpRoutes.builder())
             .get("/metrics", (request, parts) -> onPool(this::metrics))
             .get("/config", (request, parts) -> onPool(this::config))
             .get("/config/settings", (request, parts) -> onPool(this::details))
             .post("/config", (request, parts) -> onPool(() -> change(request.body())))
             .get("/status", (request, parts) -> onPool(() -> serving(this::status)))
-            
             .get("/regions", (request, parts) -> onPool(() -> serving(StoreStatusHttp::regions)))
             .build();
   }
@@ -138,8 +138,6 @@ public final class StoreStatusHttp implements HttpHandler {
                 HttpResult.error(
                     503, "The store is not serving: it is still starting, or has stopped."));
   }
-
-  
 
   private HttpResult metrics() {
     store.get().ifPresent(serving -> gauges.refresh(serving.regions()));

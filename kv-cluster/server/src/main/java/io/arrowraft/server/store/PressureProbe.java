@@ -1,11 +1,11 @@
 package io.arrowraft.server.store;
 
-import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.raft.log.LogStore;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.Timer;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.server.flow.FlowController;
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.storage.engine.DiskOptions;
 import io.arrowraft.storage.engine.Engine;
 import io.arrowraft.storage.engine.EngineException;
@@ -143,7 +143,8 @@ final class PressureProbe {
     spare.accept(Math.max(0, usage.availableBytes() - low));
     // Deletions stop early enough to leave space for the compactions that make them effective.
     boolean critical = usage.availableBytes() < low / 2;
-    String remedy = critical ? "Drop or truncate a table, wait for garbage collection" : "Delete data";
+    String remedy =
+        critical ? "Drop or truncate a table, wait for garbage collection" : "Delete data";
     flow.observeSpace(
         isLow
             ? "Only %d bytes are left on the disk of this store, and the last %d are reserved for operations that free space. %s, or add a store or a disk."

@@ -59,7 +59,7 @@ final class StoreHeartbeats {
   private Timer storeTimer;
   private Timer regionTimer;
   private boolean stopped;
- private volatile Optional<String> lastFailure = Optional.empty();
+  private volatile Optional<String> lastFailure = Optional.empty();
 
   /**
    * The store that the heartbeats describe.
@@ -130,9 +130,11 @@ final class StoreHeartbeats {
   }
 
   /** Returns why the latest store heartbeat failed. Any thread may call it. */
- Optional<String> lastFailure() { return lastFailure; }
+  Optional<String> lastFailure() {
+    return lastFailure;
+  }
 
- private Duration partInterval() {
+  private Duration partInterval() {
     return config.regionHeartbeat().dividedBy(parts);
   }
 
@@ -171,8 +173,10 @@ final class StoreHeartbeats {
     pd.storeHeartbeat(stats(usage))
         .whenComplete(
             (response, failure) -> {
-              lastFailure = Optional.ofNullable(failure).map(each -> Async.cause(each).getMessage());
- if (failure != null) { onFailure(Async.cause(failure));
+              lastFailure =
+                  Optional.ofNullable(failure).map(each -> Async.cause(each).getMessage());
+              if (failure != null) {
+                onFailure(Async.cause(failure));
               } else {
                 callbacks
                     .clusterVersion()

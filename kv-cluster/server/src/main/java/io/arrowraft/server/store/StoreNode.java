@@ -439,10 +439,13 @@ public final class StoreNode implements AutoCloseable {
    * #start} has completed.
    */
   public CompletableFuture<PdException> removed() {
-    return heartbeats.removed(); }
+    return heartbeats.removed();
+  }
 
   /** Returns why the latest store heartbeat failed. Valid once {@link #start} has completed. */
-  public Optional<String> heartbeatFailure() { return heartbeats.lastFailure(); }
+  public Optional<String> heartbeatFailure() {
+    return heartbeats.lastFailure();
+  }
 
   /** Returns the store's regions. Valid once {@link #start} has completed. */
   public RegionStore regions() {

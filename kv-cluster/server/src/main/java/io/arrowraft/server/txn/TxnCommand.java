@@ -1,8 +1,8 @@
 package io.arrowraft.server.txn;
 
-import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.server.region.QueryKind;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.storage.engine.ColumnFamily;
@@ -79,11 +79,14 @@ record TxnCommand<V>(
    */
   @Override
   public boolean addsData() {
-    return command instanceof Prewrite || command instanceof Flush; }
+    return command instanceof Prewrite || command instanceof Flush;
+  }
 
- @Override public SpaceClass spaceClass() {
-   return SpaceClass.of((command instanceof Flush flush ? flush.prewrite() : (Prewrite) command).mutations());
- }
+  @Override
+  public SpaceClass spaceClass() {
+    return SpaceClass.of(
+        (command instanceof Flush flush ? flush.prewrite() : (Prewrite) command).mutations());
+  }
 
   @Override
   public WriteOutcome<TxnResult<V>> evaluate(RegionSnapshot snapshot) {

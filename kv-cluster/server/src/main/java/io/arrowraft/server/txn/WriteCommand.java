@@ -1,8 +1,8 @@
 package io.arrowraft.server.txn;
 
-import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.server.region.QueryKind;
 import io.arrowraft.server.region.RegionSnapshot;
 import java.util.List;
@@ -37,10 +37,14 @@ public interface WriteCommand<R> {
    * Returns whether the command adds data. Commands that only free space or finish earlier work are
    * admitted even when the disk is nearly full or the engine has a backlog.
    */
-  default boolean addsData() { return true; }
+  default boolean addsData() {
+    return true;
+  }
 
- /** Classifies a command that adds data. Called only while the disk is nearly full. */
- default SpaceClass spaceClass() { return SpaceClass.DATA; }
+  /** Classifies a command that adds data. Called only while the disk is nearly full. */
+  default SpaceClass spaceClass() {
+    return SpaceClass.DATA;
+  }
 
   /**
    * Returns whether {@link #evaluate} must run on a worker because it reads data or encodes large

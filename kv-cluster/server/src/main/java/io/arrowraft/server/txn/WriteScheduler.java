@@ -172,12 +172,14 @@ public final class WriteScheduler {
           RegionErrors.serverIsBusy(BusyCause.BUDGET_IN_USE, "too many bytes of pending writes"));
     }
     String noSpace = command.addsData() ? flow.checkSpace(command::spaceClass) : "";
- if (!noSpace.isEmpty()) { return reject(request, byteSize, RegionErrors.diskFull(regions.storeId(), noSpace)); }
- Admission admission = flow.admit(byteSize, command.addsData(), pending, request.priority());
+    if (!noSpace.isEmpty()) {
+      return reject(request, byteSize, RegionErrors.diskFull(regions.storeId(), noSpace));
+    }
+    Admission admission = flow.admit(byteSize, command.addsData(), pending, request.priority());
     if (admission instanceof Admission.Busy busy) {
       return reject(request, byteSize, busy.error());
     }
-    
+
     EventLoop loop = loops.get(shardOf(request));
     PendingWrite<R> task =
         new PendingWrite<>(

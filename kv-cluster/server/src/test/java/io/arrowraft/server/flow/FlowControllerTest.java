@@ -1,20 +1,20 @@
 package io.arrowraft.server.flow;
 
-import io.arrowraft.storage.txn.PessimisticGuard;
-import io.arrowraft.storage.txn.Prewrite;
-import io.arrowraft.storage.txn.PrewriteMutation.Operation;
-import io.arrowraft.storage.txn.PrewriteMutation;
-import io.arrowraft.keys.Bytes;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.errorpb.ServerIsBusy;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.storage.engine.EnginePressure;
+import io.arrowraft.storage.txn.PessimisticGuard;
+import io.arrowraft.storage.txn.Prewrite;
+import io.arrowraft.storage.txn.PrewriteMutation;
+import io.arrowraft.storage.txn.PrewriteMutation.Operation;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FlowControllerTest {
@@ -66,7 +66,6 @@ class FlowControllerTest {
 
     observe(TOO_MUCH);
     assertThat(flow.admit(1, true, 1, Priority.HIGH)).isInstanceOf(Admission.Busy.class);
-    
   }
 
   @Test
@@ -227,24 +226,32 @@ class FlowControllerTest {
   void rejectsDataBeforeDeletionsAndNeverTheCatalogAsTheDiskFills() {
     flow.observeSpace("low", SpaceClass.DATA);
     assertThat(space(Operation.DELETE, "t1", Operation.INSERT, "t2")).isEqualTo("low");
-    assertThat(space(Operation.PUT, "m/arrowraft/job/1", Operation.PUT, "m/other")).isEqualTo("low");
+    assertThat(space(Operation.PUT, "m/arrowraft/job/1", Operation.PUT, "m/other"))
+        .isEqualTo("low");
     assertThat(space(Operation.DELETE, "t1", Operation.LOCK, "t2")).isEmpty();
     assertThat(space(Operation.PUT, "m/arrowraft/binlog/1", Operation.DELETE, "t1")).isEmpty();
 
     flow.observeSpace("critical", SpaceClass.DELETION);
     assertThat(space(Operation.DELETE, "t1", Operation.LOCK, "t2")).isEqualTo("critical");
-    assertThat(space(Operation.PUT, "m/arrowraft/job/1", Operation.DELETE, "m/arrowraft/table/a")).isEmpty();
+    assertThat(space(Operation.PUT, "m/arrowraft/job/1", Operation.DELETE, "m/arrowraft/table/a"))
+        .isEmpty();
 
     flow.observeSpace("", SpaceClass.DATA);
     assertThat(space(Operation.PUT, "t1", Operation.PUT, "t2")).isEmpty();
   }
 
   private String space(Operation first, String firstKey, Operation second, String secondKey) {
-    return flow.checkSpace(() -> SpaceClass.of(List.of(mutation(first, firstKey), mutation(second, secondKey))));
+    return flow.checkSpace(
+        () -> SpaceClass.of(List.of(mutation(first, firstKey), mutation(second, secondKey))));
   }
 
   private static PrewriteMutation mutation(Operation operation, String key) {
-    return new PrewriteMutation(operation, Bytes.ofUtf8(key), Bytes.EMPTY, Prewrite.Assertion.NONE, PessimisticGuard.NONE);
+    return new PrewriteMutation(
+        operation,
+        Bytes.ofUtf8(key),
+        operation.hasValue() ? Bytes.EMPTY : null,
+        Prewrite.Assertion.NONE,
+        PessimisticGuard.NONE);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.arrowraft.server.ingest;
 
-import io.arrowraft.server.flow.SpaceClass;
 import static io.arrowraft.server.ingest.ImportFixture.meta;
 import static io.arrowraft.server.ingest.ImportFixture.raw;
 import static io.arrowraft.server.ingest.ImportFixture.versions;
@@ -35,6 +34,7 @@ import io.arrowraft.server.fakes.TikvFixture;
 import io.arrowraft.server.flow.FlowController;
 import io.arrowraft.server.flow.FlowLimits;
 import io.arrowraft.server.flow.MemoryReservation;
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.region.RewriteRecorder;
 import io.arrowraft.server.txn.MaxTsLimit;

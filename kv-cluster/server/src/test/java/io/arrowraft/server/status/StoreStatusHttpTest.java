@@ -1,6 +1,5 @@
 package io.arrowraft.server.status;
 
-import io.arrowraft.rpc.http.HealthProbes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.runtime.FaultHandler;
@@ -37,7 +37,8 @@ class StoreStatusHttpTest {
           () -> store,
           meters,
           () -> "regions " + meters.get("arrowraft_store_regions").gauge().value(),
-          task -> pool.execute(task), HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
+          task -> pool.execute(task),
+          HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
 
   @Test
   void caughtUpOnceEveryReplicaHasServedARead() {

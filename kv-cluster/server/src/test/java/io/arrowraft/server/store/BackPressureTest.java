@@ -1,6 +1,5 @@
 package io.arrowraft.server.store;
 
-import io.arrowraft.server.flow.SpaceClass;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -12,6 +11,7 @@ import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.server.peer.TestPd;
 import io.arrowraft.server.region.RegionView;
 import io.arrowraft.storage.engine.EnginePressure;

@@ -1,14 +1,14 @@
 package io.arrowraft.server.store;
 
-import io.arrowraft.runtime.threads.SystemTime;
-import io.arrowraft.rpc.http.HealthProbes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.config.SettingSource;
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.server.peer.TestPd;
 import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.status.OnlineConfig;
@@ -60,7 +60,9 @@ class OnlineConfigTest {
                     new StoreStatusHttp.Serving(
                         77, 1, "a:1", List.of(), List.of(), Optional.of(online))),
             new SimpleMeterRegistry(),
-            () -> "", Runnable::run, HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
+            () -> "",
+            Runnable::run,
+            HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
   }
 
   @AfterEach

@@ -1,6 +1,5 @@
 package io.arrowraft.server.txn;
 
-import io.arrowraft.server.flow.SpaceClass;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
 import io.arrowraft.server.fakes.InMemoryRegions;
 import io.arrowraft.server.fakes.TestCall;
+import io.arrowraft.server.flow.SpaceClass;
 import io.arrowraft.server.raw.RawCompareAndSwap;
 import io.arrowraft.server.raw.RawWrite;
 import io.arrowraft.server.region.RegionContext;

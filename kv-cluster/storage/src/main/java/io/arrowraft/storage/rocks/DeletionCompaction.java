@@ -46,7 +46,8 @@ public final class DeletionCompaction implements AutoCloseable {
    *
    * @param loop an event loop that compactions may block
    */
-  public static DeletionCompaction start(RocksEngine engine, BooleanSupplier lowOnSpace, EventLoop loop) {
+  public static DeletionCompaction start(
+      RocksEngine engine, BooleanSupplier lowOnSpace, EventLoop loop) {
     DeletionCompaction compaction = new DeletionCompaction(engine, lowOnSpace, loop);
     loop.schedule(INTERVAL, compaction::check);
     return compaction;

@@ -40,7 +40,7 @@ public final class RocksEngine implements Engine {
   private final Path directory;
   private final RocksMemory memory;
   private final Duration closeDeadline;
- private final long tableBytes;
+  private final long tableBytes;
   private final RocksConfiguration configuration;
 
   /** Tracks corrupt SST files so that they can be discarded. Null if the data is not replicated. */
@@ -79,7 +79,7 @@ public final class RocksEngine implements Engine {
     this.memory = memory;
     this.families = families;
     this.closeDeadline = options.closeDeadline();
- this.tableBytes = options.tableBytes();
+    this.tableBytes = options.tableBytes();
     this.configuration = new RocksConfiguration(families, options, memory);
     this.unreadable = options.replicated() ? new CorruptSstTracker(directory) : null;
     if (unreadable != null) {
@@ -403,11 +403,15 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  long tableBytes() { return tableBytes; }
+  long tableBytes() {
+    return tableBytes;
+  }
 
- boolean hasSuspectFiles() { return unreadable != null && unreadable.hasSuspectFiles(); }
+  boolean hasSuspectFiles() {
+    return unreadable != null && unreadable.hasSuspectFiles();
+  }
 
- MovableBound.Pool bounds() {
+  MovableBound.Pool bounds() {
     return bounds;
   }
 

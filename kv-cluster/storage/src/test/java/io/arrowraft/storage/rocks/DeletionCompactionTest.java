@@ -19,10 +19,15 @@ class DeletionCompactionTest {
   private static final int KEYS = 4_000;
 
   @Test
-  void freesDeletedKeysAndRangesAndRewritesNoOtherFile(@TempDir Path directory) throws RocksDBException {
-    try (RocksMemory memory = new RocksMemory(8 << 20, 64 << 20);
+  void freesDeletedKeysAndRangesAndRewritesNoOtherFile(@TempDir Path directory)
+      throws RocksDBException {
+    try (RocksMemory memory = new RocksMemory(64 << 20, 64 << 20);
         RocksEngine engine =
-            RocksEngine.open(directory, ColumnFamily.dataFamilies(), RocksOptions.dataDefaults().withTableBytes(256 << 10), memory);
+            RocksEngine.open(
+                directory,
+                ColumnFamily.dataFamilies(),
+                RocksOptions.dataDefaults().withTableBytes(256 << 10),
+                memory);
         FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
       DeletionCompaction compaction = new DeletionCompaction(engine, () -> true, null);
       Random random = new Random(1);

@@ -27,10 +27,11 @@ final class AccountCache implements AutoCloseable {
   static final String ROOT = "root";
 
   private static final Logger LOG = LoggerFactory.getLogger(AccountCache.class);
-  /** Longer than an election, which must not take all servers out of a load balancer. */
- private static final Duration OUTAGE = Duration.ofSeconds(5);
 
- private static final UserAccount INITIAL_ROOT =
+  /** Longer than an election, which must not take all servers out of a load balancer. */
+  private static final Duration OUTAGE = Duration.ofSeconds(5);
+
+  private static final UserAccount INITIAL_ROOT =
       new UserAccount(ROOT, 0, Optional.empty(), GrantScope.CLUSTER.all());
 
   /**
@@ -99,9 +100,12 @@ final class AccountCache implements AutoCloseable {
 
   Optional<String> clusterProblem() {
     Attempt current = attempt;
-    Duration taken = Duration.ofNanos(current == null ? 0 : nanoTime.getAsLong() - current.sinceNanos());
+    Duration taken =
+        Duration.ofNanos(current == null ? 0 : nanoTime.getAsLong() - current.sinceNanos());
     return taken.compareTo(OUTAGE) > 0
-        ? Optional.of("The server has been unable to %s for %d s.".formatted(current.step(), taken.toSeconds()))
+        ? Optional.of(
+            "The server has been unable to %s for %d s."
+                .formatted(current.step(), taken.toSeconds()))
         : Optional.empty();
   }
 

@@ -149,7 +149,9 @@ public final class SqlAccounts implements AutoCloseable {
    * Returns why the server cannot use the cluster, if it cannot. Refreshing the users needs what a
    * schema lease needs: a timestamp and a read of the catalog.
    */
-  public Optional<String> clusterProblem() { return cache.clusterProblem(); }
+  public Optional<String> clusterProblem() {
+    return cache.clusterProblem();
+  }
 
   /** Returns the server's audit log. */
   public AuditLog audit() {

@@ -58,19 +58,31 @@ public final class SqlSettings {
   public static final Setting<Duration> SHUTDOWN_GRACE =
       Setting.duration("shutdown.grace-period", "10s")
           .range("0s", "10m")
-          .description("How long a stopping server reports that it is not ready but still accepts connections, so that load balancers notice. It is skipped if /ready has not been requested for a minute.");
+          .description(
+              "How long a stopping server reports that it is not ready but still accepts connections, so that load balancers notice. It is skipped if /ready has not been requested for a minute.");
 
   public static final Setting<Duration> DRAIN_TIMEOUT =
       Setting.duration("shutdown.drain-timeout", "30s")
           .range("0s", "24h")
-          .description("How long a stopping server waits, after the grace period, for statements and transactions to finish. It then rolls them back.");
+          .description(
+              "How long a stopping server waits, after the grace period, for statements and transactions to finish. It then rolls them back.");
 
   // Sessions.
 
   public static final Setting<Integer> SESSIONS_MAX =
       Setting.integer("sql.max-connections", 512)
           .range(1, 16_384)
-          .description("Maximum number of sessions, over both protocols.");
+          .description(
+              "Maximum number of sessions, over both protocols. One more is reserved for a user with the ADMIN privilege.");
+
+  public static final Setting<Integer> CONNECTION_BUDGET =
+      Setting.integer(
+              "sql.connection-budget",
+              "twice sql.max-connections, at least 256",
+              values -> Math.max(256, 2 * values.get(SESSIONS_MAX)))
+          .range(1, 65_536)
+          .description(
+              "Maximum number of Flight SQL connections and of MySQL connections that have not logged in. A further one displaces a connection of the address that has the most.");
 
   public static final Setting<Duration> STATEMENT_TIMEOUT =
       Setting.duration("sql.statement-timeout", "1h")
@@ -279,11 +291,6 @@ public final class SqlSettings {
       Setting.integer("mysql.max-prepared-statements", 1_024)
           .range(1, 1_000_000)
           .description("Maximum number of prepared statements of one connection.");
-
-  public static final Setting<Integer> HANDSHAKES_MAX =
-      Setting.integer("mysql.max-unauthenticated-connections", 256)
-          .range(1, 16_384)
-          .description("Maximum number of connections that have not yet authenticated.");
 
   public static final Setting<Duration> HANDSHAKE_TIMEOUT =
       Setting.duration("mysql.handshake-timeout", "10s")

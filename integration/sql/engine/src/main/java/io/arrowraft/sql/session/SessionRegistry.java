@@ -1,13 +1,13 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.runtime.threads.SystemTime;
-import io.arrowraft.runtime.Deadline;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.catalog.session.SessionRecords;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Dialect;
@@ -64,7 +64,7 @@ public final class SessionRegistry implements AutoCloseable {
 
   private volatile boolean draining;
 
- public SessionRegistry(EngineContext engine) {
+  public SessionRegistry(EngineContext engine) {
     this.engine = engine;
     this.memory = new StatementMemoryPool(engine.settings());
     this.clients =
@@ -122,8 +122,9 @@ public final class SessionRegistry implements AutoCloseable {
   public synchronized ClientSession open(
       long id, SqlUser user, Dialect dialect, String address, Runnable disconnect) {
     requireNotDraining();
- int limit = engine.settings().get(SqlSettings.SESSIONS_MAX);
-    if (sessions.size() >= limit) {
+    int limit = engine.settings().get(SqlSettings.SESSIONS_MAX);
+    if (sessions.size() > limit
+        || (sessions.size() == limit && !user.has(Privilege.ADMIN, null, null))) {
       throw SqlError.TOO_MANY_CONNECTIONS.exception(
           "Too many connections: the server allows %d. Close some, or increase the setting %s.",
           limit, SqlSettings.SESSIONS_MAX);
@@ -154,7 +155,8 @@ public final class SessionRegistry implements AutoCloseable {
 
   public void requireNotDraining() {
     if (draining) {
-      throw SqlError.SERVER_SHUTDOWN.exception("Server shutdown in progress. Connect to another server.");
+      throw SqlError.SERVER_SHUTDOWN.exception(
+          "Server shutdown in progress. Connect to another server.");
     }
   }
 

@@ -95,7 +95,7 @@ final class FlightErrors {
       case TOO_MANY_CONNECTIONS, MEMORY_LIMIT -> Status.RESOURCE_EXHAUSTED;
       case STATEMENT_TIMEOUT -> Status.DEADLINE_EXCEEDED;
       case SERVER_SHUTDOWN -> Status.UNAVAILABLE;
- case INTERRUPTED -> Status.CANCELLED;
+      case INTERRUPTED -> Status.CANCELLED;
       case UNSUPPORTED -> Status.UNIMPLEMENTED;
       case INTERNAL -> Status.INTERNAL;
       default -> error.sqlState().startsWith("40") ? Status.ABORTED : Status.INVALID_ARGUMENT;

@@ -76,8 +76,11 @@ final class FlightSession implements AutoCloseable {
   <T> T execute(Function<SqlSession, T> statements) {
     return inspect(
         session -> {
-          if (!session.inTransaction()) { resources.engine().requireNotDraining(); }
- results.bufferRemainder(); checkCancelled();
+          if (!session.inTransaction()) {
+            resources.engine().requireNotDraining();
+          }
+          results.bufferRemainder();
+          checkCancelled();
           defects.restrict(session);
           return statements.apply(session);
         });
@@ -236,8 +239,12 @@ final class FlightSession implements AutoCloseable {
   void enforceTimeouts() {
     if (resources.engine().isDraining() && lock.tryLock()) {
       try {
-        if (sql.isIdle() && results.isEmpty()) { close(); }
-      } finally { lock.unlock(); }
+        if (sql.isIdle() && results.isEmpty()) {
+          close();
+        }
+      } finally {
+        lock.unlock();
+      }
     }
     boolean abandoned =
         isDisconnected() && idleNanos() > 0 && (inTransaction || results.isActive());

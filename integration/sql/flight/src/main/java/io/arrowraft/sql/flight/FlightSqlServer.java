@@ -1,11 +1,16 @@
 package io.arrowraft.sql.flight;
 
 import io.arrowraft.config.Configuration;
+import io.arrowraft.rpc.grpc.PartialRequests;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
-import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
@@ -67,9 +72,12 @@ public final class FlightSqlServer implements AutoCloseable {
       throws IOException {
     Configuration settings = resources.settings();
     Authentication authentication = new Authentication(resources.engine(), sessions);
+    BudgetNegotiator negotiator =
+        new BudgetNegotiator(negotiator(settings), resources.engine().connections());
     Consumer<NettyServerBuilder> transport =
         grpc ->
-            grpc.addTransportFilter(authentication)
+            grpc.protocolNegotiator(negotiator)
+                .addTransportFilter(authentication)
                 .intercept(new UploadFailures())
                 .intercept(authentication)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
@@ -82,21 +90,27 @@ public final class FlightSqlServer implements AutoCloseable {
             .maxInboundMessageSize(Math.toIntExact(settings.get(SqlSettings.FLIGHT_MESSAGE_MAX)))
             .setMaxHeaderListSize(HEADER_BYTES_MAX)
             .backpressureThreshold(SEND_QUEUE_BYTES)
-            .transportHint("grpc.builderConsumer", transport);
+            .transportHint("grpc.builderConsumer", transport.andThen(PartialRequests::install));
     String host = settings.get(SqlSettings.HOST);
     int port = settings.get(SqlSettings.FLIGHT_PORT);
+    // The negotiator provides TLS.
+    return builder.location(Location.forGrpcInsecure(host, port));
+  }
+
+  private static ProtocolNegotiator negotiator(Configuration settings) throws IOException {
     String certificate = settings.get(SqlSettings.TLS_CERT_PATH);
     if (!certificate.isEmpty()) {
-      return builder
-          .location(Location.forGrpcTls(host, port))
-          .useTls(new File(certificate), new File(settings.get(SqlSettings.TLS_KEY_PATH)));
+      try (InputStream chain = new FileInputStream(certificate);
+          InputStream key = new FileInputStream(settings.get(SqlSettings.TLS_KEY_PATH))) {
+        return InternalProtocolNegotiators.serverTls(GrpcSslContexts.forServer(chain, key).build());
+      }
     }
     if (settings.get(SqlSettings.REQUIRE_SECURE_TRANSPORT)) {
       throw new IllegalArgumentException(
           "tls.require-secure-transport is set, but the server has no certificate. Set"
               + " tls.cert-path and tls.key-path.");
     }
-    return builder.location(Location.forGrpcInsecure(host, port));
+    return InternalProtocolNegotiators.serverPlaintext();
   }
 
   /** Returns the port on which the server listens. */

@@ -105,9 +105,11 @@ final class OpenResults {
   }
 
   /** Returns whether the client has read all results. */
- boolean isEmpty() { return all().stream().allMatch(ResultCursor::isDiscarded); }
+  boolean isEmpty() {
+    return all().stream().allMatch(ResultCursor::isDiscarded);
+  }
 
- /** Returns whether a query is running. */
+  /** Returns whether a query is running. */
   boolean isActive() {
     ResultCursor cursor = latest;
     return cursor != null && cursor.isRunning();

@@ -1,7 +1,5 @@
 package io.arrowraft.sql.flight;
 
-import org.apache.arrow.flight.FlightStatusCode;
-import java.util.List;
 import static io.arrowraft.sql.flight.FlightTestClient.ALLOCATOR;
 import static io.arrowraft.sql.flight.FlightTestClient.SERVER;
 import static io.arrowraft.sql.flight.FlightTestClient.await;
@@ -18,7 +16,11 @@ import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.arrow.flight.AsyncPutListener;
 import org.apache.arrow.flight.CallOption;
@@ -26,6 +28,7 @@ import org.apache.arrow.flight.CloseSessionRequest;
 import org.apache.arrow.flight.FlightClient.ClientStreamListener;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightInfo;
+import org.apache.arrow.flight.FlightStatusCode;
 import org.apache.arrow.flight.auth2.BearerCredentialWriter;
 import org.apache.arrow.flight.grpc.CredentialCallOption;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementIngest;
@@ -111,7 +114,10 @@ class FlightSessionsIT {
         assertThat(writer.rows("SELECT n FROM t")).containsExactly("1");
       }
 
-      fails(FlightStatusCode.UNAVAILABLE, SqlError.SERVER_SHUTDOWN, () -> reader.run("DELETE FROM t"));
+      fails(
+          FlightStatusCode.UNAVAILABLE,
+          SqlError.SERVER_SHUTDOWN,
+          () -> reader.run("DELETE FROM t"));
       assertThat(reader.rows(unread)).containsExactly("0");
       writer.run("COMMIT");
       assertThat(engine.drain(Duration.ofMinutes(1))).isZero();
@@ -120,7 +126,34 @@ class FlightSessionsIT {
     }
   }
 
-@Test void clientsThatExitWithoutClosingDoNotUseUpTheSessions() {
+  @Test
+  void idleSocketsDisplaceOnlyEachOther() throws IOException {
+    List<Socket> idle = new ArrayList<>();
+    Configuration settings = SqlFixture.settings().with(SqlSettings.CONNECTION_BUDGET, 8);
+    try (SqlEngine engine = SqlEngine.start(settings, new SimpleMeterRegistry());
+        FlightSqlServer server = FlightSqlServer.start(engine);
+        FlightTestClient earlier = FlightTestClient.connect(server, namespace)) {
+      earlier.run("BEGIN", "UPDATE t SET n = 1");
+      for (int i = 0; i < 30; i++) {
+        idle.add(new Socket("127.0.0.1", server.port()));
+      }
+      await("sockets are closed", () -> engine.connections().evictions() == 31 - 8);
+
+      earlier.run("COMMIT");
+      try (FlightTestClient later = FlightTestClient.connect(server, namespace)) {
+        assertThat(later.rows("SELECT n, length('" + "x".repeat(100_000) + "') FROM t"))
+            .containsExactly("1|100000");
+      }
+      await("the buffers are released", () -> engine.connections().bytes() == 0);
+    } finally {
+      for (Socket socket : idle) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
+  void clientsThatExitWithoutClosingDoNotUseUpTheSessions() {
     withServer(
         SqlFixture.settings().with(SqlSettings.SESSIONS_MAX, 8),
         server -> {

@@ -104,9 +104,11 @@ final class ConnectionCommands implements AutoCloseable {
     }
   }
 
-  boolean isIdle() { return session.isIdle(); }
+  boolean isIdle() {
+    return session.isIdle();
+  }
 
-/** Returns how long the connection may wait for a command. */
+  /** Returns how long the connection may wait for a command. */
   long idleNanos() {
     return idleNanos;
   }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.mysql;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.arrowraft.rpc.budget.ConnectionAccount;
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlErrors;
@@ -16,6 +16,7 @@ import io.arrowraft.sql.text.Dialect;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,9 @@ final class MysqlConnection {
   private final PacketWriter out;
   private final Handshake handshake;
   private final int packetBytesMax;
+
+  /** Counts the connection until its login; sql.max-connections applies from then on. */
+  private final ConnectionAccount unauthenticated;
 
   /** Clients pass it to {@code KILL}, so it is also the id of the session. */
   private final long id;
@@ -54,9 +58,11 @@ final class MysqlConnection {
     this.handshake = new Handshake(server, socket, in, out);
     this.packetBytesMax = Math.toIntExact(server.settings().get(SqlSettings.MAX_ALLOWED_PACKET));
     this.id = server.engine().newSessionId();
+    this.unauthenticated =
+        server.engine().connections().open(socket.address().getAddress(), socket::close);
   }
 
-  /** Serves the connection until it ends. The caller has acquired a permit for the handshake. */
+  /** Serves the connection until it ends. */
   void run() {
     try {
       serveOrReject();
@@ -74,11 +80,11 @@ final class MysqlConnection {
 
   private void serveOrReject() throws IOException {
     try {
-      try {
+      try (unauthenticated) {
         socket.beginHandshake(server.settings().get(SqlSettings.HANDSHAKE_TIMEOUT));
-        logIn(handshake.greet(id));
-      } finally {
-        server.handshakes().release();
+        Login request = handshake.greet(id);
+        unauthenticated.onRequest();
+        logIn(request);
       }
       boolean open = true;
       while (open) {
@@ -119,7 +125,8 @@ final class MysqlConnection {
     Payload request = readRequest();
     int command = request.int1();
     // A dump never ends, and its replica resumes it on another server.
-    boolean dump = command == ConnectionCommands.BINLOG_DUMP || command == ConnectionCommands.BINLOG_DUMP_GTID;
+    boolean dump =
+        command == ConnectionCommands.BINLOG_DUMP || command == ConnectionCommands.BINLOG_DUMP_GTID;
     if (wasIdle && !dump && !idle.getAndSet(false)) {
       return false;
     }
@@ -157,8 +164,10 @@ final class MysqlConnection {
 
   /** Enforces deadlines, and cancels the statement of a closed connection. Called by the timer. */
   void check(Executor threads) {
-    if (server.engine().isDraining() && idle.getAndSet(false)) { socket.close(); }
- socket.check(threads);
+    if (server.engine().isDraining() && idle.getAndSet(false)) {
+      socket.close();
+    }
+    socket.check(threads);
     ConnectionCommands open = commands;
     if (open != null && socket.isClosed()) {
       open.abort();
@@ -167,6 +176,7 @@ final class MysqlConnection {
 
   /** Closes the socket, after which the connection's thread ends. Any thread may call it. */
   void disconnect() {
+    unauthenticated.close();
     socket.close();
   }
 }

@@ -4,12 +4,8 @@ import io.arrowraft.config.Configuration;
 import io.arrowraft.rpc.grpc.tls.ServerCertificate;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.mysql.binlog.BinlogWriter;
-import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ClientSocket;
-import io.arrowraft.sql.mysql.wire.PacketWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -22,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,7 +76,6 @@ public final class MysqlServer implements AutoCloseable {
             certificate(settings),
             PasswordKey.OF_PROCESS,
             new AtomicLong(settings.get(SqlSettings.PACKET_MEMORY_MAX)),
-            new Semaphore(settings.get(SqlSettings.HANDSHAKES_MAX)),
             () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started),
             new LongAdder());
     MysqlServer server;
@@ -166,10 +160,7 @@ public final class MysqlServer implements AutoCloseable {
   }
 
   private void admit(Socket accepted) throws IOException {
-    if (!resources.handshakes().tryAcquire()) {
-      reject(accepted);
-      return;
-    }
+
     MysqlConnection connection = null;
     try {
       Duration timeout = resources.settings().get(SqlSettings.WRITE_TIMEOUT);
@@ -178,8 +169,8 @@ public final class MysqlServer implements AutoCloseable {
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {
       if (connection != null) {
         connections.remove(connection);
+        connection.disconnect();
       }
-      resources.handshakes().release();
       accepted.close();
       throw failure;
     }
@@ -195,21 +186,6 @@ public final class MysqlServer implements AutoCloseable {
             connections.remove(connection);
           }
         });
-  }
-
-  /** The write does not block, because the buffer of a new socket is empty. */
-  private void reject(Socket accepted) {
-    try (accepted) {
-      PacketWriter out = new PacketWriter(accepted.getOutputStream()::write);
-      SqlException error =
-          SqlError.TOO_MANY_CONNECTIONS.exception(
-              "Too many connections are waiting to authenticate. Retry, or raise the setting %s.",
-              SqlSettings.HANDSHAKES_MAX);
-      Responses.error(out, error, ClientCharset.UTF8);
-      out.flush();
-    } catch (IOException closed) {
-      LOG.debug("A rejected client has already disconnected", closed);
-    }
   }
 
   private void check() {
@@ -234,12 +210,12 @@ public final class MysqlServer implements AutoCloseable {
     }
   }
 
-/** Closes all connections and waits for their sessions to end. It does not close the engine. */
+  /** Closes all connections and waits for their sessions to end. It does not close the engine. */
   @Override
   public void close() {
     try {
       stopAccepting();
- // No connection can start after this call.
+      // No connection can start after this call.
       threads.shutdown();
       connections.forEach(MysqlConnection::disconnect);
       if (!threads.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -4,7 +4,6 @@ import io.arrowraft.config.Configuration;
 import io.arrowraft.rpc.grpc.tls.ServerCertificate;
 import io.arrowraft.sql.SqlEngine;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -14,14 +13,12 @@ import java.util.function.LongSupplier;
  *
  * @param certificate empty if TLS is disabled
  * @param freeMemory the bytes that connections may still reserve
- * @param handshakes one permit for each connection that may be unauthenticated
  */
 record ServerResources(
     SqlEngine engine,
     Optional<ServerCertificate> certificate,
     PasswordKey passwordKey,
     AtomicLong freeMemory,
-    Semaphore handshakes,
     LongSupplier uptimeSeconds,
     LongAdder commands) {
   Configuration settings() {

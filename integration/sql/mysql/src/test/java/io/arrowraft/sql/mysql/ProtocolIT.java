@@ -13,6 +13,7 @@ import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_PREPARE;
 import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_RESET;
 import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_SEND_LONG_DATA;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
@@ -21,7 +22,11 @@ import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -275,14 +280,30 @@ class ProtocolIT {
   }
 
   @Test
-  void limitsUnauthenticatedConnections() throws Exception {
-    try (MysqlFixture strict = MysqlFixture.start(all -> all.with(SqlSettings.HANDSHAKES_MAX, 1));
-        RawClient authenticated = RawClient.root(strict.port(), namespace);
-        RawClient first = new RawClient(strict.port());
-        RawClient second = new RawClient(strict.port())) {
-      assertThat(first.greeting).startsWith(10);
-      assertThat(RawClient.summary(second.greeting)).isEqualTo("ERROR 1040");
-      assertThat(authenticated.call(command(PING))).isEqualTo("OK 2");
+  void idleSocketsLockOutNeitherSessionsNorTheAdministrator() throws Exception {
+    List<AutoCloseable> opened = new ArrayList<>();
+    try (MysqlFixture strict = MysqlFixture.start(all -> all.with(SqlSettings.SESSIONS_MAX, 2))) {
+      String user = strict.newUser(namespace, "secret");
+      String url = strict.url(namespace, "allowPublicKeyRetrieval=true");
+      Connection earlier = DriverManager.getConnection(url, user, "secret");
+      opened.add(earlier);
+      for (int i = 0; i < 300; i++) {
+        opened.add(new RawClient(strict.port()));
+      }
+
+      opened.add(DriverManager.getConnection(url, user, "secret"));
+
+      assertThat(strict.engine().connections().evictions()).isEqualTo(301 - 256);
+      assertThat(MysqlFixture.rows(earlier, "SELECT 1")).containsExactly("1");
+      assertThatThrownBy(() -> DriverManager.getConnection(url, user, "secret"))
+          .hasMessageContaining("sql.max-connections");
+      opened.add(strict.connectTo(namespace));
+      assertThatThrownBy(() -> strict.connectTo(namespace))
+          .hasMessageContaining("sql.max-connections");
+    } finally {
+      for (AutoCloseable each : opened) {
+        each.close();
+      }
     }
   }
 }

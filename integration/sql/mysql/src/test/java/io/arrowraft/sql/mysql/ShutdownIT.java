@@ -28,7 +28,8 @@ class ShutdownIT {
 
       await("the idle connection is closed", () -> server.server().connectionCount() == 1);
       assertThatThrownBy(() -> run(idle, "SELECT 1")).isInstanceOf(SQLException.class);
-      assertThatThrownBy(() -> server.connectTo(namespace)).hasMessageContaining("shutdown in progress");
+      assertThatThrownBy(() -> server.connectTo(namespace))
+          .hasMessageContaining("shutdown in progress");
       run(busy, "INSERT INTO t VALUES (2)", "COMMIT");
       assertThat(server.engine().drain(Duration.ofMinutes(1))).isZero();
       assertThat(rows(other, "SELECT id FROM t ORDER BY id")).containsExactly("1", "2");

@@ -2,7 +2,6 @@ package io.arrowraft.e2e.fault;
 
 import static io.arrowraft.e2e.ConditionPoller.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.arrowraft.client.Arrowraft;
@@ -11,7 +10,6 @@ import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.Program;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -70,7 +68,8 @@ class FullDisksIT {
       }
       command(cluster, "backup", directory.resolve("backup").toString());
       deleteWithSpark(cluster);
-      try (ResultSet left = sql.executeQuery("SELECT (SELECT count(*) FROM d.deleted), count(*) FROM d.sparked")) {
+      try (ResultSet left =
+          sql.executeQuery("SELECT (SELECT count(*) FROM d.deleted), count(*) FROM d.sparked")) {
         assertThat(left.next()).isTrue();
         assertThat(List.of(left.getInt(1), left.getInt(2))).containsExactly(0, 1);
       }
@@ -93,8 +92,11 @@ class FullDisksIT {
     sql.execute("CREATE DATABASE d");
     Random random = new Random(1);
     for (String table : TABLES) {
-      sql.execute("CREATE TABLE d.%s (id INT PRIMARY KEY, a INT, b INT, v BLOB, KEY (a), UNIQUE KEY (b))".formatted(table));
-      try (PreparedStatement insert = root.prepareStatement("INSERT INTO d." + table + " VALUES (?, ?, ?, ?)")) {
+      sql.execute(
+          "CREATE TABLE d.%s (id INT PRIMARY KEY, a INT, b INT, v BLOB, KEY (a), UNIQUE KEY (b))"
+              .formatted(table));
+      try (PreparedStatement insert =
+          root.prepareStatement("INSERT INTO d." + table + " VALUES (?, ?, ?, ?)")) {
         for (int id = 0; id < ROWS; id++) {
           byte[] value = new byte[ROW_BYTES];
           random.nextBytes(value);
@@ -109,7 +111,7 @@ class FullDisksIT {
     }
   }
 
-  private static void deleteWithSpark(LocalCluster cluster) {
+  private static void deleteWithSpark(LocalCluster cluster) throws IOException {
     try (SparkSession spark =
         SparkSession.builder()
             .master("local[2]")
@@ -171,7 +173,8 @@ class FullDisksIT {
     Program.run(directory, command.toArray());
   }
 
-  private static Connection connect(LocalCluster cluster, String user, String password) throws SQLException {
+  private static Connection connect(LocalCluster cluster, String user, String password)
+      throws SQLException {
     String url = "jdbc:mysql://127.0.0.1:%d/?allowPublicKeyRetrieval=true";
     return DriverManager.getConnection(url.formatted(cluster.sqlPort()), user, password);
   }

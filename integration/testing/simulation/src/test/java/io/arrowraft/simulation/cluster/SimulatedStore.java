@@ -1,6 +1,5 @@
 package io.arrowraft.simulation.cluster;
 
-import io.arrowraft.rpc.http.HealthProbes;
 import com.google.protobuf.ByteString;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.pd.client.PdClient;
@@ -11,6 +10,7 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.store.RegionPhase;
 import io.arrowraft.proto.store.RegionState;
 import io.arrowraft.proto.store.StoreIdent;
+import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.runtime.Async;
@@ -177,7 +177,8 @@ final class SimulatedStore implements SimulatedMachine {
                 : Optional.empty(),
         environment.meters(),
         () -> "",
-        environment.loops().newPool("status", 1, HTTP_QUEUE_MAX)::execute, HealthProbes.of(Optional::empty, environment.time()));
+        environment.loops().newPool("status", 1, HTTP_QUEUE_MAX)::execute,
+        HealthProbes.of(Optional::empty, environment.time()));
   }
 
   /** Attaches a change stream consumer to each process that starts serving from now on. */
