@@ -21,7 +21,8 @@ public final class CsrfGuard {
       Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
 
   /** Load balancers and Prometheus use names of their own for these paths, which have no data. */
-  private static final Set<String> PROBES = Set.of("/metrics", "/health", "/ready", "/status");
+  private static final Set<String> PROBES =
+      Set.of("/metrics", "/health", "/live", "/ready", "/status");
 
   private final SecurityOptions security;
 
