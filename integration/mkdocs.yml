@@ -110,6 +110,7 @@ nav:
       - Use the dashboard: operations/dashboard.md
       - Monitor: operations/monitoring.md
       - Find and cancel queries: operations/queries.md
+      - Partitions and failover: operations/partitions.md
       - Upgrade: operations/upgrade.md
       - Add, remove and replace nodes: operations/nodes.md
       - Recover from lost stores: operations/unsafe-recovery.md

@@ -28,10 +28,13 @@ import io.arrowraft.pd.state.PdState;
 import io.arrowraft.pd.tso.TimestampMeters;
 import io.arrowraft.pd.tso.TimestampService;
 import io.arrowraft.proto.pd.RecoveryRecordsGrpc;
+import io.arrowraft.proto.route.RoutesGrpc;
 import io.arrowraft.raft.grpc.RaftRpcService;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.rpc.limits.RequestLimits;
+import io.arrowraft.rpc.route.ClusterNodes;
+import io.arrowraft.rpc.route.Forwarder;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -81,6 +84,7 @@ public final class PlacementDriver {
   private final MemberChanges changes;
   private final MembershipMaintainer keeper;
   private final EtcdService etcd;
+  private final Forwarder forwarder;
   private final GroupBootstrap founding;
   private final AcknowledgedEntries acknowledged;
   private final ClusterIdentity cluster = new ClusterIdentity();
@@ -138,6 +142,12 @@ public final class PlacementDriver {
         new Leadership(leader, config, loop, environment.random().generator("pd-cluster-id"));
     this.directory =
         new MemberDirectory(config.name(), this::address, config.security().scheme(), log, leader);
+    this.forwarder =
+        new Forwarder(
+            client,
+            ClusterNodes.members(this::memberAddresses, environment.time()),
+            environment.time(),
+            environment.meters());
     this.changes = new MemberChanges(directory, log, leader);
     this.founding = new GroupBootstrap(config.group(), loop, this.client, log);
     this.acknowledged = new AcknowledgedEntries(leader, log, this.client);
@@ -185,7 +195,8 @@ public final class PlacementDriver {
         RecoveryRecordHandlers.of(leader, allocations, loop, environment.time(), log::retire));
     services.add(RaftRpcService.of(log::memberId, log.receiver()));
     services.addAll(etcd.services());
-    List<RpcService> limited = RequestLimits.guard(services, RequestLimits.InBand.NEVER);
+    List<RpcService> limited =
+        forwarder.serve(RequestLimits.guard(services, RequestLimits.InBand.NEVER));
     try {
       server = servers.bind(config.host(), config.port(), cluster.guard(limited, open()));
     } catch (RuntimeException bindFailure) {
@@ -222,6 +233,7 @@ public final class PlacementDriver {
     Set<String> open = new TreeSet<>(MemberService.OPEN);
     open.addAll(PdService.FOR_CLIENTS);
     open.add(RecoveryRecordsGrpc.SERVICE_NAME);
+    open.add(RoutesGrpc.SERVICE_NAME);
     return open;
   }
 
@@ -243,6 +255,11 @@ public final class PlacementDriver {
           "The placement driver is not listening: it has not been started, or failed to start.");
     }
     return config.advertise(bound.address());
+  }
+
+  private CompletableFuture<List<String>> memberAddresses() {
+    return CompletableFuture.supplyAsync(
+        () -> directory.all().stream().map(Member::clientAddress).toList(), loop);
   }
 
   /** Returns the leader known to this member. Must be called on the event loop. */

@@ -307,6 +307,7 @@ class PlacementDriverTest {
           "arrowraft.pd.Statistics/ListRewrites",
           "arrowraft.pd.Statistics/RecordRewrite",
           "arrowraft.pd.Jobs/ReportJob",
+          "arrowraft.route.Routes/Probe",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",
           "arrowraft.pd.SchemaLeases/RevokeSchemaLeases",
           "arrowraft.pd.SchemaLeases/WatchSchemaLeases",

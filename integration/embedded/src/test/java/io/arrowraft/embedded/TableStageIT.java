@@ -46,10 +46,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -123,6 +125,11 @@ class TableStageIT {
     private volatile boolean oldStores;
 
     private final AtomicInteger rawUploads = new AtomicInteger();
+
+    @Override
+    public RpcClient withHeaders(Supplier<Map<String, String>> headers) {
+      return real.withHeaders(headers);
+    }
 
     @Override
     public <Q, R> CompletableFuture<R> call(

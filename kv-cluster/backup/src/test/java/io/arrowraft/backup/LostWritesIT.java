@@ -39,9 +39,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -320,6 +322,11 @@ class LostWritesIT extends BackupRestoreFixture {
 
     ReportingRecovery(RpcClient real) {
       this.real = real;
+    }
+
+    @Override
+    public RpcClient withHeaders(Supplier<Map<String, String>> headers) {
+      return real.withHeaders(headers);
     }
 
     @Override

@@ -29,12 +29,14 @@ import io.arrowraft.kv.txn.WritableTransaction;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.RpcPdClient;
+import io.arrowraft.rpc.route.RoutedRpcClient;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.WorkerPool;
 import io.arrowraft.runtime.rpc.RpcClient;
+import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.threads.Blocking;
 import java.time.Duration;
 import java.util.List;
@@ -90,9 +92,18 @@ public class KvClient implements AutoCloseable {
     this.options = options;
     this.pd =
         new RpcPdClient(PdClientConfig.defaults(options.pdAddresses()), rpc, environment, loop);
-    this.batched = new BatchedRpcClient(rpc, loop, environment.time(), environment.meters());
+    // Streamed reads resume after an interruption. The region layer knows which calls it resends.
+    RoutedRpcClient stores =
+        new RoutedRpcClient(
+            rpc,
+            pd.storeAddresses(environment.time()),
+            method -> method.kind() == RpcMethod.Kind.SERVER_STREAM,
+            loop,
+            environment.random().generator("store-routes"));
+    this.batched = new BatchedRpcClient(stores, loop, environment.time(), environment.meters());
     this.calls =
-        new RegionCalls(environment, loop, options.batchedCommands() ? batched : rpc, pd, options);
+        new RegionCalls(
+            environment, loop, options.batchedCommands() ? batched : stores, stores, pd, options);
     this.transactions = new Transactions(calls, guards);
     this.encoders =
         environment.loops().newPool("client-encode", ENCODER_THREADS, ENCODER_QUEUE_MAX);

@@ -33,6 +33,7 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreLabel;
+import io.arrowraft.rpc.route.RouteMonitor;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -136,6 +137,7 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
             environment,
             loops.newLoop("client"),
             this,
+            RouteMonitor.NONE,
             placementDriver(),
             ClientOptions.of("pd:1").withZone(zone));
     calls = new CoprocessorCalls(regionCalls, new LockResolver(regionCalls));

@@ -11,6 +11,7 @@ import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.pd.client.RpcPdClient;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.kvrpcpb.Context;
+import io.arrowraft.rpc.route.RouteMonitor;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -61,7 +62,8 @@ final class PutRoutes implements AutoCloseable {
   PutRoutes(Environment environment, RpcClient rpc, String pdAddress) {
     EventLoop loop = environment.loops().newLoop("routes");
     this.pd = new RpcPdClient(PdClientConfig.defaults(List.of(pdAddress)), rpc, environment, loop);
-    this.calls = new RegionCalls(environment, loop, rpc, pd, ClientOptions.of(pdAddress));
+    this.calls =
+        new RegionCalls(environment, loop, rpc, RouteMonitor.NONE, pd, ClientOptions.of(pdAddress));
   }
 
   /**

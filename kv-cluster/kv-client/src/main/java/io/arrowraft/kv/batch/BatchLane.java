@@ -6,6 +6,8 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Holds the queue of unsent requests for one store and the stream that they are sent on. */
 final class BatchLane {
@@ -18,6 +20,10 @@ final class BatchLane {
   private final BatchMeters meters;
   private final BatchQueue waiting = new BatchQueue();
   private BatchStream stream;
+
+  /** Streams on earlier routes, which stay open until their requests have completed. */
+  private final List<BatchStream> draining = new ArrayList<>();
+
   private boolean flushScheduled;
   private boolean sweepQueued;
   private boolean batchingUnsupported;
@@ -74,6 +80,10 @@ final class BatchLane {
     if (waiting.isEmpty()) {
       return;
     }
+    if (stream != null && stream.isSuperseded()) {
+      draining.add(stream);
+      stream = null;
+    }
     if (stream == null) {
       meters.streams().increment();
       stream = new BatchStream(loop, meters, new StreamEvents());
@@ -98,7 +108,13 @@ final class BatchLane {
     long now = time.nanos();
     waiting.takeExpired(now).forEach(this::failExpired);
     boolean more = stream != null && stream.sweep(now);
-    if (more || !waiting.isEmpty()) {
+    for (BatchStream old : List.copyOf(draining)) {
+      if (!old.sweep(now)) {
+        draining.remove(old);
+        old.close(new RpcException(RpcStatus.CANCELLED, "the route has changed"));
+      }
+    }
+    if (more || !waiting.isEmpty() || !draining.isEmpty()) {
       sweepLater();
     }
   }
@@ -123,6 +139,7 @@ final class BatchLane {
     if (last != null) {
       last.close(closed);
     }
+    List.copyOf(draining).forEach(old -> old.close(closed));
     failWaiting(closed);
   }
 

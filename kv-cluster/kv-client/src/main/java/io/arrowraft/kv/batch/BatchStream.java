@@ -132,6 +132,11 @@ final class BatchStream {
     return !inFlight.isEmpty();
   }
 
+  /** Returns whether a new stream to the store would take a different route. */
+  boolean isSuperseded() {
+    return stream.isSuperseded();
+  }
+
   /** Closes the stream from the client side. */
   void close(RpcException reason) {
     if (!ended) {

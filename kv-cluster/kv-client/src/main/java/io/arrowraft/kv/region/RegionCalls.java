@@ -16,6 +16,7 @@ import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.pd.client.StoreInfo;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.rpc.route.RouteMonitor;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -67,7 +68,12 @@ public final class RegionCalls {
   private volatile boolean closed;
 
   public RegionCalls(
-      Environment environment, EventLoop loop, RpcClient rpc, PdClient pd, ClientOptions options) {
+      Environment environment,
+      EventLoop loop,
+      RpcClient rpc,
+      RouteMonitor routes,
+      PdClient pd,
+      ClientOptions options) {
     this.environment = environment;
     this.loop = loop;
     this.placement = new RetryingPdCalls(pd, loop);
@@ -81,8 +87,7 @@ public final class RegionCalls {
             .register(environment.meters());
     this.cache = new RegionCache(loop, pd, options.limits().regionsCachedMax());
     this.sender =
-        new RegionRequestSender(
-            loop, rpc, cache, placement, options, environment.time(), environment.meters());
+        new RegionRequestSender(loop, rpc, routes, cache, placement, options, environment);
   }
 
   public Environment environment() {

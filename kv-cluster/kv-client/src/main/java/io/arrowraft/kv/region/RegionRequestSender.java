@@ -8,7 +8,9 @@ import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.kvrpcpb.CommandPri;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.rpc.route.RouteMonitor;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 final class RegionRequestSender {
   private final EventLoop loop;
   private final RpcClient rpc;
+  private final RouteMonitor routes;
   private final RegionCache cache;
   private final StoreAddressCache stores;
   private final ReplicaChoice replicas;
@@ -43,20 +46,21 @@ final class RegionRequestSender {
   RegionRequestSender(
       EventLoop loop,
       RpcClient rpc,
+      RouteMonitor routes,
       RegionCache cache,
       RetryingPdCalls placement,
       ClientOptions options,
-      TimeSource time,
-      MeterRegistry meters) {
+      Environment environment) {
     this.loop = loop;
     this.rpc = rpc;
+    this.routes = routes;
     this.cache = cache;
     this.stores = new StoreAddressCache(loop, placement.pd());
     this.replicas = new ReplicaChoice(options.reads(), options.zone(), stores);
     this.placement = placement;
     this.options = options;
-    this.time = time;
-    this.meters = meters;
+    this.time = environment.time();
+    this.meters = environment.meters();
     this.breakers = new StoreBreakers(time, meters);
   }
 
@@ -166,12 +170,20 @@ final class RegionRequestSender {
   /** Sends one RPC through the store's circuit breaker. Cancelling the result cancels the RPC. */
   <Q, R> CompletableFuture<R> call(
       String address, RegionRequest<Q, R> request, Q message, Duration timeout) {
+    if (routes.isUnresponsive(address)) {
+      return CompletableFuture.failedFuture(
+          RpcException.unreached(
+              "the store at " + address + " does not respond on any route", null));
+    }
     Optional<RpcException> rejection = breakers.rejection(address);
     if (rejection.isPresent()) {
       return CompletableFuture.failedFuture(rejection.get());
     }
     requests.computeIfAbsent(request.method().name(), this::requestCounter).increment();
     CompletableFuture<R> call = rpc.call(address, request.method(), message, timeout);
+    if (request.repeatable()) {
+      routes.abortOnStall(address, call);
+    }
     CompletableFuture<R> response = Async.on(loop, call);
     boolean hadTime = timeout.compareTo(requestTimeout().dividedBy(2)) >= 0;
     response.whenComplete(

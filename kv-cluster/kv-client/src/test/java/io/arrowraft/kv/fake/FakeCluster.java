@@ -29,6 +29,8 @@ import io.arrowraft.proto.kvrpcpb.SafePointPassed;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.RegionEpoch;
+import io.arrowraft.proto.route.ProbeRequest;
+import io.arrowraft.proto.route.ProbeResponse;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
@@ -292,7 +294,9 @@ public final class FakeCluster implements RpcClient {
       String address, RpcMethod<Q, R> method, Q request, Duration timeout) {
     CompletableFuture<R> reply = new CompletableFuture<>();
     Q received = method.requests().decode(method.requests().encode(request));
-    log.add(method.name());
+    if (!(request instanceof ProbeRequest)) {
+      log.add(method.name());
+    }
     world.later(
         DELAY,
         () -> {
@@ -322,13 +326,19 @@ public final class FakeCluster implements RpcClient {
     if (pdDown) {
       throw RpcException.unreached("connection refused", null);
     }
-    return Optional.of(pd.respond(method.name(), request));
+    return Optional.of(
+        request instanceof ProbeRequest
+            ? ProbeResponse.getDefaultInstance()
+            : pd.respond(method.name(), request));
   }
 
   private Optional<Message> storeCall(String address, RpcMethod<?, ?> method, Message request) {
     long store = Long.parseLong(address.substring("store-".length(), address.indexOf(':')));
     if (down.contains(store)) {
       throw RpcException.unreached("connection refused", null);
+    }
+    if (request instanceof ProbeRequest) {
+      return Optional.of(ProbeResponse.getDefaultInstance());
     }
     if (busy.test(request)) {
       ServerIsBusy.Builder reason = ServerIsBusy.newBuilder().setReason("too many pending writes");

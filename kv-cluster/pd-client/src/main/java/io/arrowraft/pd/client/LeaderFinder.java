@@ -138,6 +138,11 @@ final class LeaderFinder {
     return inquiry.found.handle((leader, notFound) -> leader != null);
   }
 
+  /** Returns the addresses of the known members. */
+  List<String> members() {
+    return List.copyOf(addresses);
+  }
+
   /** Returns whether more than one member is known. */
   boolean knowsOthers() {
     return addresses.size() > 1;

@@ -13,6 +13,8 @@ import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
 import io.arrowraft.proto.pdpb.StoreStats;
+import io.arrowraft.rpc.route.ClusterNodes;
+import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +116,12 @@ public interface PdClient extends AutoCloseable {
 
   /** Returns all stores except tombstones, ordered by id. */
   CompletableFuture<List<StoreInfo>> stores();
+
+  /** Returns a cache of the addresses of {@link #stores}, through which calls can be forwarded. */
+  default ClusterNodes storeAddresses(TimeSource time) {
+    return ClusterNodes.stores(
+        () -> stores().thenApply(all -> all.stream().map(StoreInfo::address).toList()), time);
+  }
 
   // Calls made by stores.
 

@@ -45,6 +45,8 @@ import io.arrowraft.proto.pdpb.StoreStats;
 import io.arrowraft.proto.pdpb.UpdateGCSafePointRequest;
 import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointRequest;
 import io.arrowraft.rpc.limits.Limit;
+import io.arrowraft.rpc.route.ClusterNodes;
+import io.arrowraft.rpc.route.RoutedRpcClient;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -77,10 +79,17 @@ public final class RpcPdClient implements PdClient {
    * @param loop the event loop that owns the client's state; it may be shared
    */
   public RpcPdClient(
-      PdClientConfig config, RpcClient rpc, Environment environment, EventLoop loop) {
-    this.rpc = rpc;
+      PdClientConfig config, RpcClient transport, Environment environment, EventLoop loop) {
     this.loop = loop;
-    this.finder = new LeaderFinder(config, rpc, loop);
+    this.finder = new LeaderFinder(config, transport, loop);
+    this.rpc =
+        new RoutedRpcClient(
+            transport,
+            ClusterNodes.members(
+                () -> CompletableFuture.completedFuture(finder.members()), environment.time()),
+            method -> true,
+            loop,
+            environment.random().generator("pd-routes"));
     this.calls =
         new PdCalls(
             config,

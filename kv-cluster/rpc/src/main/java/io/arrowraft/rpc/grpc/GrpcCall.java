@@ -1,11 +1,14 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.rpc.route.ForwardedCaller;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.CallbackLatch;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.CertificateNames;
+import io.arrowraft.runtime.security.Role;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -52,11 +55,23 @@ final class GrpcCall implements RpcCall {
 
   @Override
   public String peer() {
-    return String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    String remote = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    return header(ForwardedCaller.PEER_HEADER)
+        .filter(original -> connectionCaller().may(Role.MEMBER))
+        .map(original -> original + " through " + remote)
+        .orElse(remote);
   }
 
   @Override
   public Caller caller() {
+    CertificateNames names = call.getAttributes().get(TlsNegotiator.NAMES);
+    String original = names == null ? null : headers.get(headerKey(ForwardedCaller.CALLER_HEADER));
+    return original == null
+        ? connectionCaller()
+        : ForwardedCaller.of(original, connectionCaller(), names);
+  }
+
+  private Caller connectionCaller() {
     Caller known = call.getAttributes().get(TlsNegotiator.CALLER);
     return known == null ? Caller.UNCHECKED : known;
   }

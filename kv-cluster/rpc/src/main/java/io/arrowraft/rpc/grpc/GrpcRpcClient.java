@@ -2,6 +2,7 @@ package io.arrowraft.rpc.grpc;
 
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.grpc.tls.ClientTls;
+import io.arrowraft.rpc.route.ForwardedCaller;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -85,7 +86,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
       String address, RpcMethod<Q, R> method, Q request, Duration timeout, Metadata headers) {
     PeerChannel channel;
     try {
-      channel = channel(address);
+      channel = channel(address, headers);
     } catch (RpcException rejected) {
       return CompletableFuture.failedFuture(rejected);
     }
@@ -117,7 +118,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     call.halfClose();
     result.result.whenComplete(
         (value, failure) -> {
-          if (result.result.isCancelled()) {
+          if (failure != null && !result.closed) {
             call.cancel("cancelled by the caller", null);
           }
         });
@@ -135,7 +136,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
       Duration timeout,
       RpcReceiver<R> responses,
       Metadata headers) {
-    PeerChannel channel = channel(address);
+    PeerChannel channel = channel(address, headers);
     ClientCall<Q, R> call = channel.newCall(descriptor(method), options(timeout));
     call.start(new StreamListener<>(responses, method + " at " + address), headers);
     ClientStream<Q> stream = new ClientStream<>(call);
@@ -192,11 +193,15 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     }
   }
 
-  private PeerChannel channel(String address) {
+  private PeerChannel channel(String address, Metadata headers) {
     if (closed) {
       throw new RpcException(RpcStatus.CANCELLED, "The RPC client is closed.");
     }
-    return channels.computeIfAbsent(address, to -> PeerChannel.open(to, ioThreads, options, tls));
+    // Forwarded calls have their own connection, so that they cannot delay or crowd out Raft.
+    boolean forwarded = headers.containsKey(GrpcCall.headerKey(ForwardedCaller.CALLER_HEADER));
+    return channels.computeIfAbsent(
+        forwarded ? "forwarded " + address : address,
+        key -> PeerChannel.open(address, ioThreads, options, tls));
   }
 
   private static CallOptions options(Duration timeout) {
@@ -215,6 +220,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     private final CompletableFuture<R> result;
     private final String where;
     private R value;
+    private volatile boolean closed;
 
     UnaryListener(CompletableFuture<R> result, String where) {
       this.result = result;
@@ -228,6 +234,7 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
 
     @Override
     public void onClose(io.grpc.Status status, Metadata trailers) {
+      closed = true;
       if (!status.isOk()) {
         result.completeExceptionally(Statuses.toException(status, where));
       } else if (value == null) {

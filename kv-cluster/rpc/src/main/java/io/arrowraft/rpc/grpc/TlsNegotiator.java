@@ -2,6 +2,7 @@ package io.arrowraft.rpc.grpc;
 
 import io.arrowraft.rpc.grpc.tls.ServerTls;
 import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.CertificateNames;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -22,6 +23,7 @@ import javax.net.ssl.SSLSession;
  */
 final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
   static final Attributes.Key<Caller> CALLER = Attributes.Key.create("caller");
+  static final Attributes.Key<CertificateNames> NAMES = Attributes.Key.create("names");
 
   private final ServerTls tls;
   private final InternalProtocolNegotiator.ProtocolNegotiator next;
@@ -79,6 +81,7 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
           InternalProtocolNegotiationEvent.getAttributes(begin).toBuilder()
               .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session)
               .set(CALLER, caller)
+              .set(NAMES, tls.names())
               .build();
       context.pipeline().addAfter(context.name(), null, negotiation);
       context.fireUserEventTriggered(

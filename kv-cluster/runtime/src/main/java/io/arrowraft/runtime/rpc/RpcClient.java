@@ -12,8 +12,8 @@ public interface RpcClient {
    *
    * @param address {@code host:port}
    * @param timeout time after which the call fails with {@link RpcStatus#DEADLINE_EXCEEDED}
-   * @return the response, or a failure with an {@link RpcException}; cancelling the future cancels
-   *     the call
+   * @return the response, or a failure with an {@link RpcException}; cancelling or failing the
+   *     future cancels the call
    */
   <Q, R> CompletableFuture<R> call(
       String address, RpcMethod<Q, R> method, Q request, Duration timeout);

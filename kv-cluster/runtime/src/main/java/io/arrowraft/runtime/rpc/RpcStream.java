@@ -28,6 +28,14 @@ public interface RpcStream<T> {
     task.run();
   }
 
+  /**
+   * Returns whether a new stream to the same node would take a different route. The owner of a
+   * long-lived stream should then replace it.
+   */
+  default boolean isSuperseded() {
+    return false;
+  }
+
   /** Requests {@code count} more messages from the remote side. */
   void request(int count);
 

@@ -33,7 +33,7 @@ class CallEffectsTest {
           Keyspace/GetAllKeyspaces MetaStorage/Get MetaStorage/Watch KV/Range Watch/Watch
           Lease/LeaseTimeToLive Lease/LeaseLeases Cluster/MemberList Maintenance/Status
           Auth/AuthStatus Auth/Authenticate Auth/UserList Auth/RoleList Statistics/RangeStatistics
-          Statistics/LastRecovery Statistics/ClockLeads Statistics/ListRewrites
+          Statistics/LastRecovery Statistics/ClockLeads Statistics/ListRewrites Routes/Probe
           """;
       case WRITE ->
           """

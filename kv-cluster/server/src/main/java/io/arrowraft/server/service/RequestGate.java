@@ -8,8 +8,6 @@ import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
-import io.arrowraft.runtime.rpc.RpcException;
-import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.slowlog.SlowLog;
 import io.arrowraft.server.txn.MaxTsLimit;
@@ -18,8 +16,6 @@ import java.util.List;
 
 /** Validates the context, timestamps and keys of each request before it is processed. Immutable. */
 final class RequestGate {
-  /** The header with which a client requests forwarding to another store. */
-  private static final String FORWARDING_HEADER = "tikv-forwarded-host";
 
   private final ServiceConfig config;
   private final ApiRules api;
@@ -54,11 +50,7 @@ final class RequestGate {
    * @throws InvalidStoreRequestException if the context specifies something unsupported
    */
   RegionContext admit(Context context, RpcCall call) {
-    if (call.header(FORWARDING_HEADER).isPresent()) {
-      throw new RpcException(
-          RpcStatus.UNAVAILABLE,
-          "This store does not forward requests. Send the request directly to the target store.");
-    }
+
     api.require(context);
     return RegionContext.of(context, deadline(context, call)).timedBy(SlowLog.timesOf(call));
   }

@@ -13,12 +13,16 @@ import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeResponse;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreLabel;
+import io.arrowraft.proto.route.RoutesGrpc;
 import io.arrowraft.proto.store.StoreIdent;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.raft.grpc.RaftRpcService;
 import io.arrowraft.raft.grpc.RpcPeerTransport;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.limits.RequestLimits;
+import io.arrowraft.rpc.route.ClusterNodes;
+import io.arrowraft.rpc.route.Forwarder;
+import io.arrowraft.rpc.route.RoutedRpcClient;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -73,6 +77,7 @@ public final class StoreNode implements AutoCloseable {
       Set.of(
           GrantsGrpc.SERVICE_NAME,
           HistoryGrpc.SERVICE_NAME,
+          RoutesGrpc.SERVICE_NAME,
           ImportCopiesGrpc.SERVICE_NAME,
           RecoveryRecordKeeper.SURVEY.fullName());
 
@@ -89,6 +94,12 @@ public final class StoreNode implements AutoCloseable {
   private final StoreConfig config;
   private final Environment environment;
   private final StoreRegions.Storage storage;
+  private final ClusterNodes stores;
+  private final Forwarder forwarder;
+
+  /** For Raft, which tolerates a failed link by itself. */
+  private final RpcClient direct;
+
   private final RpcClient client;
   private final RpcServers servers;
   private final PdClient pd;
@@ -155,8 +166,20 @@ public final class StoreNode implements AutoCloseable {
     this.disk = disk;
     this.worker = environment.loops().newPool("store-life", 1, 64);
     this.identity = new StoreIdentity(storage.data(), pd, worker);
-    this.client = identity.cluster().attachTo(client);
     this.transportLoop = environment.loops().newLoop("store-transport");
+    this.stores = pd.storeAddresses(environment.time());
+    this.forwarder = new Forwarder(client, stores, environment.time(), environment.meters());
+    this.direct = identity.cluster().attachTo(client);
+    this.client =
+        identity
+            .cluster()
+            .attachTo(
+                new RoutedRpcClient(
+                    client,
+                    stores,
+                    method -> false,
+                    transportLoop,
+                    environment.random().generator("store-routes")));
     this.pdRetry =
         new StartupPdRetry(
             transportLoop,
@@ -240,7 +263,7 @@ public final class StoreNode implements AutoCloseable {
                             storeId,
                             config.transport(),
                             transportLoop,
-                            client,
+                            direct,
                             new StoreAddressBook(pd, environment.time()),
                             unreachable),
                 remote,
@@ -321,7 +344,9 @@ public final class StoreNode implements AutoCloseable {
             config.listen().port(),
             identity
                 .cluster()
-                .guard(RequestLimits.guard(bound, LimitErrors::ofCall), CALLED_BY_CLIENTS));
+                .guard(
+                    forwarder.serve(RequestLimits.guard(bound, LimitErrors::ofCall)),
+                    CALLED_BY_CLIENTS));
     return CompletableFuture.completedFuture(describe());
   }
 
@@ -365,7 +390,7 @@ public final class StoreNode implements AutoCloseable {
                     () ->
                         Async.on(
                             worker,
-                            new DuplicateStoreCheck(pd, client)
+                            new DuplicateStoreCheck(pd, direct)
                                 .requireOriginal(store, verified.getDataVersion()))))
         .thenCompose(none -> pdRetry.call(() -> bootstrap.run(store)))
         .thenCompose(none -> pdRetry.call(() -> Async.on(worker, pd.putStore(store))))

@@ -31,7 +31,6 @@ import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.RpcException;
-import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.fakes.TikvFixture;
 import io.arrowraft.server.region.RegionView;
@@ -347,19 +346,6 @@ class RequestChecksTest {
                 .getCurrentRegions(0)
                 .getEndKey())
         .isEqualTo(utf8("b"));
-  }
-
-  @Test
-  void rejectsForwardedRequestAsUnavailable() {
-    assertThatThrownBy(
-            () ->
-                store.call(
-                    TikvGrpc.getKvGetMethod(),
-                    GetRequest.newBuilder().setContext(context()).build(),
-                    new TestCall().withHeader("tikv-forwarded-host", "other:20160")))
-        .hasCauseInstanceOf(RpcException.class)
-        .cause()
-        .matches(cause -> ((RpcException) cause).status() == RpcStatus.UNAVAILABLE);
   }
 
   @Test

@@ -16,13 +16,16 @@ import java.util.stream.IntStream;
 
 /**
  * A cluster of placement driver and store processes without a supervisor, so that only the test
- * restarts them. On a {@link NamespaceNetwork}, node 0 is the single placement driver and the
- * stores follow. Otherwise all processes listen on loopback.
+ * restarts them. On a {@link NamespaceNetwork}, store N runs on node N. A single placement driver
+ * runs on node 0; with several members, member N shares node N with store N. Otherwise all
+ * processes listen on loopback.
  */
 final class FaultCluster implements AutoCloseable {
   private static final int PD_PORT = 2379;
   private static final int STORE_PORT = 20160;
   private static final int STATUS_PORT = 20180;
+  private static final int SQL_PORT = 4000;
+  private static final int SQL_STATUS_PORT = 10080;
   private static final String PD_JVM = "-Xms64m -Xmx256m -XX:MaxDirectMemorySize=64m";
   private static final String STORE_JVM = "-Xms128m -Xmx512m -XX:MaxDirectMemorySize=256m";
 
@@ -33,6 +36,7 @@ final class FaultCluster implements AutoCloseable {
   private final Path launcher;
   private final List<ServerNode> pds = new ArrayList<>();
   private final List<ServerNode> stores = new ArrayList<>();
+  private final List<ServerNode> sqlServers = new ArrayList<>();
 
   /**
    * Options for running the processes.
@@ -40,7 +44,7 @@ final class FaultCluster implements AutoCloseable {
    * @param network must have at least one node more than there are stores; the caller retains
    *     ownership
    * @param storesMax maximum number of stores, including those added later
-   * @param pdMembers number of placement driver members; must be 1 with a network
+   * @param pdMembers number of placement driver members
    * @param arguments extra command-line arguments for every process
    * @param storeArguments extra command-line arguments for each store
    * @param storeJvm JVM options for each store
@@ -52,12 +56,6 @@ final class FaultCluster implements AutoCloseable {
       List<String> arguments,
       List<String> storeArguments,
       String storeJvm) {
-    Options {
-      if (pdMembers != 1 && network.isPresent()) {
-        throw new IllegalArgumentException(
-            "a test network supports one placement driver, not " + pdMembers);
-      }
-    }
 
     /** Arguments that make a killed process lose its unsynced writes. */
     static final List<String> LOSE_UNSYNCED_WRITES = List.of("--manual-wal-flush");
@@ -152,7 +150,7 @@ final class FaultCluster implements AutoCloseable {
             List.of(
                 "pd",
                 "--name=" + name,
-                "--host=" + host(0),
+                "--host=" + host(pdNode(member)),
                 "--port=" + pdPort(member),
                 "--data=" + data.resolve(name)));
     if (joins) {
@@ -167,7 +165,7 @@ final class FaultCluster implements AutoCloseable {
     return new ServerNode(
         name,
         new ServerNode.Addresses(pdAddress(member), pdAddress(member)),
-        command(0, arguments.toArray(String[]::new)),
+        command(pdNode(member), arguments.toArray(String[]::new)),
         PD_JVM,
         data.resolve(name + "-log"));
   }
@@ -228,12 +226,16 @@ final class FaultCluster implements AutoCloseable {
     return network.map(present -> present.address(node)).orElse("127.0.0.1");
   }
 
+  private int pdNode(int member) {
+    return options.pdMembers() == 1 ? 0 : member;
+  }
+
   private int pdPort(int member) {
     return network.isPresent() ? PD_PORT : ports[member - 1];
   }
 
   private String pdAddress(int member) {
-    return host(0) + ":" + pdPort(member);
+    return host(pdNode(member)) + ":" + pdPort(member);
   }
 
   /** Returns the comma-separated addresses of all placement driver members. */
@@ -271,7 +273,7 @@ final class FaultCluster implements AutoCloseable {
 
   /** Returns a node's index in the {@link NamespaceNetwork}. */
   int place(ServerNode node) {
-    return all().indexOf(node);
+    return pds.contains(node) ? pdNode(pds.indexOf(node) + 1) : stores.indexOf(node) + 1;
   }
 
   /** Starts an additional store in a new directory. */
@@ -298,6 +300,29 @@ final class FaultCluster implements AutoCloseable {
         addStore(data.resolve("store-" + number), host(number), "--labels=engine=columnar");
     ctl("columnar", "set", "1");
     return store;
+  }
+
+  /** Starts an SQL server on a node of the network. */
+  ServerNode addSqlServer(int node, Path rootPasswordFile) {
+    String name = "sql-" + node;
+    ServerNode server =
+        new ServerNode(
+            name,
+            new ServerNode.Addresses(
+                host(node) + ":" + SQL_PORT, host(node) + ":" + SQL_STATUS_PORT),
+            command(
+                node,
+                "sql-server",
+                "--host=" + host(node),
+                "--port=" + SQL_PORT,
+                "--status-port=" + SQL_STATUS_PORT,
+                "--pd=" + pdAddress(),
+                "--root-password-file=" + rootPasswordFile,
+                "--data=" + data.resolve(name)),
+            "-Xmx768m",
+            data.resolve(name + "-log"));
+    sqlServers.add(server);
+    return server.start().awaitReady();
   }
 
   /** Runs {@code arrowraft ctl}, which must succeed. */
@@ -346,6 +371,7 @@ final class FaultCluster implements AutoCloseable {
   @Override
   public void close() {
     List<ServerNode> victims = all();
+    victims.addAll(sqlServers);
     for (ServerNode victim : victims) {
       if (victim.isAlive()) {
         victim.kill();

@@ -24,6 +24,7 @@ final class NamespaceNetwork implements AutoCloseable {
   private final String subnet;
   private final int nodes;
   private final List<Cut> cuts = new ArrayList<>();
+  private final List<Cut> drops = new ArrayList<>();
 
   private NamespaceNetwork(int nodes) {
     this.nodes = nodes;
@@ -119,8 +120,39 @@ final class NamespaceNetwork implements AutoCloseable {
     }
   }
 
+  /**
+   * Drops the packets between two nodes in both directions. Unlike with {@link #cut}, the sender
+   * gets no error, so even a new connection waits for its timeout.
+   */
+  void drop(int one, int other) {
+    for (Cut link : List.of(new Cut(one, other), new Cut(other, one))) {
+      if (link.from() != CLIENTS) {
+        // No interface has this hardware address.
+        HostCommands.run(
+            "ip",
+            "-n",
+            space(link.from()),
+            "neighbour",
+            "replace",
+            address(link.to()),
+            "lladdr",
+            "02:00:00:00:00:01",
+            "nud",
+            "permanent",
+            "dev",
+            "eth0");
+        drops.add(link);
+      }
+    }
+  }
+
   /** Restores all connectivity. */
   void heal() {
+    for (Cut link : drops) {
+      HostCommands.run(
+          "ip", "-n", space(link.from()), "neighbour", "del", address(link.to()), "dev", "eth0");
+    }
+    drops.clear();
     for (Cut cut : cuts) {
       HostCommands.run(
           "ip", "-n", space(cut.from()), "route", "del", "blackhole", address(cut.to()) + "/32");

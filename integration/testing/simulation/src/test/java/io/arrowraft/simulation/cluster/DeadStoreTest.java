@@ -86,7 +86,8 @@ class DeadStoreTest {
           0,
           0,
           0,
-          Duration.ofMillis(random.nextInt(60)));
+          Duration.ofMillis(random.nextInt(60)),
+          Duration.ZERO);
     }
 
     private static ClusterOptions defaultTimeouts() {

@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
 public final class SimulatedCluster {
   private static final Duration WATCH = Duration.ofMillis(200);
 
-  /** Number of zones for stores and for clients that read from the nearest replica. */
-  static final int ZONES = 3;
+  /** Number of zones, across which the machines of each kind are distributed round-robin. */
+  public static final int ZONES = 3;
 
   private final SimulatedWorld world;
   private final UnaryOperator<RpcClient> clientRpc;
@@ -78,6 +78,34 @@ public final class SimulatedCluster {
               options.clientOptions(addresses, i),
               options.clientRpc()));
     }
+    delayLinksBetweenZones();
+  }
+
+  private void delayLinksBetweenZones() {
+    RandomGenerator random = world.newGenerator("zone-delays");
+    long max = world.options().zoneDelayMax().toNanos();
+    long[] delays = random.longs(ZONES * ZONES, 0, max + 1).toArray();
+    for (SimulatedMachine from : machines()) {
+      for (SimulatedMachine to : machines()) {
+        if (zoneOf(from) != zoneOf(to)) {
+          world
+              .network()
+              .setDelay(
+                  from.node(),
+                  to.node(),
+                  Duration.ofNanos(delays[zoneOf(from) * ZONES + zoneOf(to)]));
+        }
+      }
+    }
+  }
+
+  /** Returns the number of the machine's zone. */
+  public int zoneOf(SimulatedMachine machine) {
+    int index =
+        Math.max(
+            placement.indexOf(machine),
+            Math.max(stores.indexOf(machine), clients.indexOf(machine)));
+    return (index + 1) % ZONES;
   }
 
   public SimulatedWorld world() {

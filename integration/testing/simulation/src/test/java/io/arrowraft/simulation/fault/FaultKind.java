@@ -65,5 +65,7 @@ public enum FaultKind {
   /** A wall clock jumps back and forth repeatedly. */
   STROBE_WALL,
   /** A monotonic clock runs fast or slow, within the drift that leases tolerate. */
-  DRIFT_CLOCK
+  DRIFT_CLOCK,
+  /** A {@link ZonePartition}, which drops packets silently. */
+  PARTITION_ZONES
 }

@@ -2,6 +2,7 @@ package io.arrowraft.simulation.fault;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -25,6 +26,10 @@ public record FaultOptions(
   }
 
   private static final int CONCENTRATED_KINDS = 4;
+
+  /** Later kinds are added with a separate generator, so that a seed keeps its other options. */
+  private static final List<FaultKind> DRAWN =
+      List.copyOf(EnumSet.range(FaultKind.CRASH_STORE, FaultKind.DRIFT_CLOCK));
 
   /** Returns options that inject no faults. */
   public static FaultOptions none() {
@@ -50,7 +55,7 @@ public record FaultOptions(
     List<FaultKind> kinds = new ArrayList<>();
     if (concentrated) {
       for (int i = 0; i < CONCENTRATED_KINDS; i++) {
-        FaultKind kind = FaultKind.values()[random.nextInt(FaultKind.values().length)];
+        FaultKind kind = DRAWN.get(random.nextInt(DRAWN.size()));
         if (!kinds.contains(kind)) {
           kinds.add(kind);
         }
@@ -63,7 +68,7 @@ public record FaultOptions(
           between(random, 300, 4_000));
     }
     int percent = random.nextInt(10, 70);
-    for (FaultKind kind : FaultKind.values()) {
+    for (FaultKind kind : DRAWN) {
       if (random.nextInt(100) < percent) {
         kinds.add(kind);
       }
@@ -77,6 +82,13 @@ public record FaultOptions(
         between(random, 500, 6_000),
         between(random, 300, 6_000),
         between(random, 500, 6_000));
+  }
+
+  /** Returns a copy that also injects the given kind. */
+  public FaultOptions with(FaultKind kind) {
+    List<FaultKind> more = new ArrayList<>(kinds);
+    more.add(kind);
+    return new FaultOptions(more, intervalMax, downMax, pauseMax, cutMax);
   }
 
   /** Estimates the time needed to inject {@code count} faults. */

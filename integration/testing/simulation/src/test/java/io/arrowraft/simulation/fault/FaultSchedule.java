@@ -159,6 +159,10 @@ public final class FaultSchedule {
             .forEach(member -> cluster.stores().forEach(store -> cutBothWays(store, member)));
         healLater();
       }
+      case PARTITION_ZONES -> {
+        injected.set(number, injected.get(number) + " (" + partitionZones() + ")");
+        healLater();
+      }
       case HALVE -> halve();
       case RING -> ring();
       case ONE_WAY -> oneWay(cluster.stores().get(any(cluster.stores())), random.nextBoolean());
@@ -169,6 +173,15 @@ public final class FaultSchedule {
         cluster.stores().get(any(cluster.stores())).node().setClockRate(1 + drift);
       }
     }
+  }
+
+  /** Starts a random partition that the cluster must survive, and returns its description. */
+  public String partitionZones() {
+    ZonePartition partition = ZonePartition.values()[random.nextInt(ZonePartition.values().length)];
+    int zone = random.nextInt(SimulatedCluster.ZONES);
+    int other = (zone + random.nextInt(1, SimulatedCluster.ZONES)) % SimulatedCluster.ZONES;
+    partition.begin(cluster, zone, other);
+    return "%s of zone %d, other zone %d".formatted(partition, zone, other);
   }
 
   private List<SimulatedMachine> durable() {

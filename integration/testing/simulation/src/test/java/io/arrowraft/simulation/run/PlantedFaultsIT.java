@@ -18,7 +18,9 @@ import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.WriteSkewWorkload;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,6 +145,11 @@ class PlantedFaultsIT {
       this(network, methodName, response, EVERY);
     }
 
+    @Override
+    public RpcClient withHeaders(Supplier<Map<String, String>> headers) {
+      return network.withHeaders(headers);
+    }
+
     private RequestDroppingClient(
         RpcClient network, String methodName, Object response, int every) {
       this.network = network;
@@ -173,6 +180,11 @@ class PlantedFaultsIT {
 
   /** Moves every seventh timestamp two seconds into the past. */
   private record StaleTimestamps(RpcClient network) implements RpcClient {
+    @Override
+    public RpcClient withHeaders(Supplier<Map<String, String>> headers) {
+      return network.withHeaders(headers);
+    }
+
     @Override
     public <Q, R> CompletableFuture<R> call(
         String address, RpcMethod<Q, R> method, Q request, Duration timeout) {
@@ -238,6 +250,11 @@ class PlantedFaultsIT {
 
     private StalePlans(RpcClient network) {
       this.network = network;
+    }
+
+    @Override
+    public RpcClient withHeaders(Supplier<Map<String, String>> headers) {
+      return network.withHeaders(headers);
     }
 
     @Override

@@ -46,12 +46,16 @@ import io.arrowraft.simulation.workload.table.TableWorkload;
 import io.arrowraft.simulation.world.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** One simulation run for a seed. */
@@ -86,6 +90,31 @@ public final class Simulation {
 
   /** New operations of each workload that must succeed after the faults. */
   private static final int LIVENESS_OPERATIONS = 5;
+
+  /** Time within which operations must succeed during a partition, including their conflicts. */
+  private static final Duration PARTITION_WAIT_MAX = Duration.ofSeconds(15);
+
+  /**
+   * The workloads that use only the client, which routes around failed links, and change no schema.
+   */
+  private static final Set<String> DURING_PARTITION =
+      Set.of(
+          "bank",
+          "pair",
+          "set",
+          "append",
+          "fork",
+          "monotonic",
+          "swap",
+          "raw",
+          "registers",
+          "table",
+          "table-bank",
+          "lookups",
+          "locking",
+          "distributed",
+          "coprocessor",
+          "columns");
 
   private final long seed;
   private final SimulationOptions options;
@@ -258,6 +287,36 @@ public final class Simulation {
     }
     audit();
     within(options.recovery(), cluster::streamsCaughtUp, "catching up with change streams");
+    if (violations.isEmpty() && !options.faults().kinds().isEmpty()) {
+      partitionPhase();
+    }
+  }
+
+  /** Checks that all clients make progress during a partition that leaves a connected majority. */
+  private void partitionPhase() {
+    String partition = faults.partitionZones();
+    Map<String, List<CompletableFuture<Void>>> operations = new LinkedHashMap<>();
+    List<Workload> probes = new ArrayList<>(List.of(new TimestampWorkload()));
+    workloads.stream().filter(each -> DURING_PARTITION.contains(each.name())).forEach(probes::add);
+    for (SimulatedClientMachine client : cluster.clients()) {
+      for (Workload workload : probes) {
+        String what =
+            "%s by %s during %s".formatted(workload.name(), client.node().name(), partition);
+        RandomGenerator random = world.newGenerator(what);
+        operations.put(what, retryUntilSuccess(() -> workload.operate(client.client(), random)));
+      }
+    }
+    world.runUntil(
+        () -> hasViolations() || operations.values().stream().allMatch(Simulation::succeeded),
+        PARTITION_WAIT_MAX);
+    operations.forEach(
+        (what, attempts) -> {
+          if (!succeeded(attempts)) {
+            violations.add(
+                new Violation("liveness", what + " did not complete within " + PARTITION_WAIT_MAX));
+            reportLastFailure(what, attempts);
+          }
+        });
   }
 
   private boolean isQuiet() {

@@ -1,6 +1,7 @@
 package io.arrowraft.simulation.run;
 
 import io.arrowraft.simulation.cluster.ClusterOptions;
+import io.arrowraft.simulation.fault.FaultKind;
 import io.arrowraft.simulation.fault.FaultOptions;
 import io.arrowraft.simulation.workload.Pace;
 import io.arrowraft.simulation.workload.WriteSkewWorkload;
@@ -164,6 +165,11 @@ public record SimulationOptions(
     if (SimulatedWorld.generator(seed, LOCKING).nextInt(3) == 0) {
       workloads.add(LOCKING);
     }
+    RandomGenerator zones = SimulatedWorld.generator(seed, "zones");
+    if (zones.nextInt(3) == 0) {
+      world = world.withZoneDelayMax(Duration.ofMillis(zones.nextInt(30)));
+      faults = faults.with(FaultKind.PARTITION_ZONES);
+    }
     Duration expected = faults.expected(FAULTS_MIN);
     return new SimulationOptions(
         world,
@@ -218,6 +224,7 @@ public record SimulationOptions(
         losesMessages ? random.nextDouble() * 0.004 : 0,
         straysMessages ? random.nextDouble() * 0.03 : 0,
         random.nextInt(100) < 40 ? random.nextDouble() * 0.03 : 0,
-        Duration.ofNanos(1_000L * (random.nextInt(100) < 50 ? 0 : random.nextInt(100, 8_000))));
+        Duration.ofNanos(1_000L * (random.nextInt(100) < 50 ? 0 : random.nextInt(100, 8_000))),
+        Duration.ZERO);
   }
 }

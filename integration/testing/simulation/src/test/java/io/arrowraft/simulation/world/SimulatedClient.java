@@ -94,11 +94,14 @@ final class SimulatedClient implements RpcClient {
         return;
       }
       SimulatedNode server = target.node();
+      network.countRequest(method, sent);
       if (network.isCut(node, server) || network.loses()) {
         return;
       }
       world.schedule(
-          world.nowNanos() + network.delayNanos(), server, () -> arrive(target, request));
+          world.nowNanos() + network.delayNanos(node, server),
+          server,
+          () -> arrive(target, request));
       if (network.repeats(method) && network.duplicates()) {
         world.schedule(
             world.nowNanos() + network.strayNanos(), server, () -> arrive(target, request));
@@ -143,7 +146,7 @@ final class SimulatedClient implements RpcClient {
         return;
       }
       world.schedule(
-          world.nowNanos() + network.delayNanos(),
+          world.nowNanos() + network.delayNanos(server, node),
           node,
           life,
           () -> {

@@ -9,6 +9,7 @@ import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +25,16 @@ public final class SimulatedNetwork {
   private static final Duration KEEP_ALIVE_MIN = Duration.ofMillis(500);
   private static final Duration KEEP_ALIVE_MAX = Duration.ofSeconds(5);
 
+  /** The time after which the real transport closes a connection that drops all packets. */
+  private static final Duration USER_TIMEOUT = Duration.ofSeconds(6);
+
   private final SimulatedWorld world;
   private final Map<String, Listening> listening = new LinkedHashMap<>();
   private final Map<String, String> reused = new LinkedHashMap<>();
   private final TreeSet<String> cutLinks = new TreeSet<>();
+  private final TreeSet<String> silentLinks = new TreeSet<>();
+  private final Map<String, Long> linkDelayNanos = new HashMap<>();
+  private long forwardedMessages;
   private final List<SimulatedStream<?, ?>> streams = new ArrayList<>();
   private MessageTap tap = (from, method, message) -> {};
   private boolean disturbed = true;
@@ -59,10 +66,41 @@ public final class SimulatedNetwork {
     }
   }
 
+  /**
+   * Like {@link #cut}, but neither side is notified: streams, including new ones, stall for as long
+   * as real connections do.
+   */
+  public void drop(SimulatedNode from, SimulatedNode to) {
+    world.trace().add("drop " + link(from, to));
+    cutLinks.add(link(from, to));
+    silentLinks.add(link(from, to));
+  }
+
+  /** Adds a fixed latency to the messages from {@code from} to {@code to}. */
+  public void setDelay(SimulatedNode from, SimulatedNode to, Duration delay) {
+    if (!delay.isZero()) {
+      linkDelayNanos.put(link(from, to), delay.toNanos());
+    }
+  }
+
+  /** Returns the number of requests, except probes, that were sent to be forwarded. */
+  public long forwardedMessages() {
+    return forwardedMessages;
+  }
+
+  void countRequest(RpcMethod<?, ?> method, Map<String, String> headers) {
+    if (!method.name().equals("Probe")
+        && (headers.containsKey("tikv-forwarded-host")
+            || headers.containsKey("pd-forwarded-host"))) {
+      forwardedMessages++;
+    }
+  }
+
   /** Restores all links. */
   public void heal() {
     world.trace().add("heal");
     cutLinks.clear();
+    silentLinks.clear();
   }
 
   /** Enables or disables random message loss and extra delays. Disabled in the liveness phase. */
@@ -99,6 +137,10 @@ public final class SimulatedNetwork {
     return !cutLinks.isEmpty() && cutLinks.contains(link(from, to));
   }
 
+  boolean isSilent(SimulatedNode from, SimulatedNode to) {
+    return silentLinks.contains(link(from, to));
+  }
+
   /** Decides randomly whether the next message is lost. */
   boolean loses() {
     double loss = world.options().messageLoss();
@@ -124,6 +166,12 @@ public final class SimulatedNetwork {
     return delayNanos() * (1 + world.random().nextInt(STRAY_FACTOR));
   }
 
+  /** Returns the delay of the next message on a link. */
+  long delayNanos(SimulatedNode from, SimulatedNode to) {
+    return delayNanos()
+        + (linkDelayNanos.isEmpty() ? 0 : linkDelayNanos.getOrDefault(link(from, to), 0L));
+  }
+
   long delayNanos() {
     WorldOptions options = world.options();
     long delay = world.delayBetween(options.messageDelayMin(), options.messageDelayMax());
@@ -135,9 +183,12 @@ public final class SimulatedNetwork {
   }
 
   /** Runs {@code news} after the time that a keep-alive would take to detect a dead connection. */
-  void afterKeepAlive(Runnable news) {
-    world.schedule(
-        world.nowNanos() + world.delayBetween(KEEP_ALIVE_MIN, KEEP_ALIVE_MAX), null, news);
+  void afterKeepAlive(SimulatedNode from, SimulatedNode to, Runnable news) {
+    long delay =
+        isSilent(from, to)
+            ? USER_TIMEOUT.toNanos()
+            : world.delayBetween(KEEP_ALIVE_MIN, KEEP_ALIVE_MAX);
+    world.schedule(world.nowNanos() + delay, null, news);
   }
 
   void add(SimulatedStream<?, ?> stream) {

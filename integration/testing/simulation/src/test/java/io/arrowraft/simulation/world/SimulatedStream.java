@@ -11,7 +11,6 @@ import io.arrowraft.runtime.rpc.RpcStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * A stream between two nodes, ordered in each direction. A lost message fails the stream, because a
@@ -48,8 +47,8 @@ final class SimulatedStream<Q, R> {
     SimulatedStream<Q, R> stream = new SimulatedStream<>(network, client, method);
     stream.headers = headers;
     stream.clientReceiver = receiver;
-    stream.requests = stream.direction(method.requests(), client, stream::requestsCut);
-    stream.responses = stream.direction(method.responses(), null, stream::responsesCut);
+    stream.requests = stream.direction(method.requests(), client);
+    stream.responses = stream.direction(method.responses(), null);
     stream.responses.deliverTo(client, receiver);
     stream.start(network.listening(address), address, timeout);
     return new ClientSide<>(stream);
@@ -60,8 +59,8 @@ final class SimulatedStream<Q, R> {
       SimulatedNetwork network, SimulatedNode client, RpcMethod<Q, R> method) {
     SimulatedStream<Q, R> stream = new SimulatedStream<>(network, client, method);
     stream.ended = true;
-    stream.requests = stream.direction(method.requests(), client, stream::requestsCut);
-    stream.responses = stream.direction(method.responses(), null, stream::responsesCut);
+    stream.requests = stream.direction(method.requests(), client);
+    stream.responses = stream.direction(method.responses(), null);
     stream.requests.close();
     stream.responses.close();
     return new ClientSide<>(stream);
@@ -80,27 +79,21 @@ final class SimulatedStream<Q, R> {
     end(new RpcException(RpcStatus.UNAVAILABLE, method + ": " + reason));
   }
 
-  private boolean requestsCut() {
-    return server != null && network.isCut(client, server);
-  }
-
-  private boolean responsesCut() {
-    return server != null && network.isCut(server, client);
-  }
-
-  private <T> StreamDirection<T> direction(
-      RpcCodec<T> codec, SimulatedNode from, BooleanSupplier cut) {
-    return new StreamDirection<>(network, method, codec, from, cut, () -> breakOff("message lost"));
+  private <T> StreamDirection<T> direction(RpcCodec<T> codec, SimulatedNode from) {
+    return new StreamDirection<>(network, method, codec, from, () -> breakOff("message lost"));
   }
 
   private void start(SimulatedNetwork.Listening target, String address, Duration timeout) {
     network.add(this);
-    if (target == null || !target.node().isUp() || network.isCut(client, target.node())) {
+    if (target == null
+        || !target.node().isUp()
+        || (network.isCut(client, target.node()) && !network.isSilent(client, target.node()))) {
       breakOff("nothing listens at " + address);
       return;
     }
     server = target.node();
-    responses.sendFrom(server);
+    requests.connect(client, server);
+    responses.connect(server, client);
     requests.notifyReady(clientReceiver);
     notifyLater(client, clientReceiver::onReady);
     if (!timeout.isZero()) {
@@ -112,7 +105,12 @@ final class SimulatedStream<Q, R> {
                   new RpcException(
                       RpcStatus.DEADLINE_EXCEEDED, method + ": timed out after " + timeout)));
     }
-    world.schedule(world.nowNanos() + network.delayNanos(), server, () -> accept(target, timeout));
+    if (!requests.isStalled()) {
+      world.schedule(
+          world.nowNanos() + network.delayNanos(client, server),
+          server,
+          () -> accept(target, timeout));
+    }
   }
 
   private void accept(SimulatedNetwork.Listening target, Duration timeout) {
@@ -181,6 +179,7 @@ final class SimulatedStream<Q, R> {
   private record ClientSide<Q, R>(SimulatedStream<Q, R> stream) implements RpcStream<Q> {
     @Override
     public void send(Q message) {
+      stream.network.countRequest(stream.method, stream.headers);
       stream.requests.send(message);
     }
 

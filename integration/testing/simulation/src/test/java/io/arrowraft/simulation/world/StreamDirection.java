@@ -6,7 +6,6 @@ import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.function.BooleanSupplier;
 
 /**
  * One direction of a stream. Delivers messages in order, and only as the receiver requests them.
@@ -17,12 +16,16 @@ final class StreamDirection<T> {
 
   private final SimulatedNetwork network;
   private final RpcMethod<?, ?> method;
-  private final BooleanSupplier cut;
+
   private final Runnable onLoss;
   private final Queue<Runnable> arrived = new ArrayDeque<>();
   private RpcCodec<T> sendersCodec;
   private RpcCodec<T> receiversCodec;
   private SimulatedNode sender;
+
+  /** The node that the messages travel to, or null if nothing listens at the address. */
+  private SimulatedNode destination;
+
   private SimulatedNode receiverNode;
   private RpcReceiver<T> receiver;
   private long lastArrivalNanos;
@@ -38,19 +41,19 @@ final class StreamDirection<T> {
       RpcMethod<?, ?> method,
       RpcCodec<T> codec,
       SimulatedNode sender,
-      BooleanSupplier cut,
       Runnable onLoss) {
     this.network = network;
     this.method = method;
     this.sendersCodec = codec;
     this.receiversCodec = codec;
     this.sender = sender;
-    this.cut = cut;
+
     this.onLoss = onLoss;
   }
 
-  void sendFrom(SimulatedNode node) {
-    sender = node;
+  void connect(SimulatedNode from, SimulatedNode to) {
+    sender = from;
+    destination = to;
   }
 
   /** Sets the sender's codec. */
@@ -169,10 +172,10 @@ final class StreamDirection<T> {
    * Returns whether this direction has lost a message to a partition. If so, no later message is
    * delivered, even after the link is restored, and the stream fails after the keep-alive delay.
    */
-  private boolean isStalled() {
-    if (!stalled && cut.getAsBoolean()) {
+  boolean isStalled() {
+    if (!stalled && destination != null && network.isCut(sender, destination)) {
       stalled = true;
-      network.afterKeepAlive(onLoss);
+      network.afterKeepAlive(sender, destination, onLoss);
     }
     return stalled;
   }
@@ -188,7 +191,8 @@ final class StreamDirection<T> {
 
   private void arriveInOrder(Runnable delivery) {
     SimulatedWorld world = network.world();
-    lastArrivalNanos = Math.max(lastArrivalNanos, world.nowNanos() + network.delayNanos());
+    lastArrivalNanos =
+        Math.max(lastArrivalNanos, world.nowNanos() + network.delayNanos(sender, destination));
     // The event has no owner because the receiving node may not have accepted the stream yet.
     world.schedule(
         lastArrivalNanos,

@@ -1,6 +1,7 @@
 package io.arrowraft.simulation.world;
 
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Baseline latencies and error rates of a simulated world, excluding injected faults.
@@ -14,6 +15,7 @@ import java.time.Duration;
  *     delivered a second time
  * @param messageStray probability that a message takes up to twenty times the normal latency, which
  *     reorders calls
+ * @param zoneDelayMax maximum additional latency of the link from one zone to another
  */
 public record WorldOptions(
     Duration taskDelayMax,
@@ -22,12 +24,28 @@ public record WorldOptions(
     double messageLoss,
     double messageStray,
     double messageDuplicate,
-    Duration diskDelayMax) {
+    Duration diskDelayMax,
+    Duration zoneDelayMax) {
   public WorldOptions {
+    // Recorded options may predate zones.
+    zoneDelayMax = Objects.requireNonNullElse(zoneDelayMax, Duration.ZERO);
     if (messageDelayMin.compareTo(messageDelayMax) > 0) {
       throw new IllegalArgumentException(
           "messageDelayMin " + messageDelayMin + " exceeds messageDelayMax " + messageDelayMax);
     }
+  }
+
+  /** Returns a copy in which each link between zones has a random latency up to {@code max}. */
+  public WorldOptions withZoneDelayMax(Duration max) {
+    return new WorldOptions(
+        taskDelayMax,
+        messageDelayMin,
+        messageDelayMax,
+        messageLoss,
+        messageStray,
+        messageDuplicate,
+        diskDelayMax,
+        max);
   }
 
   /** Returns options for a fast, lossless network. */
@@ -39,6 +57,7 @@ public record WorldOptions(
         0,
         0,
         0,
+        Duration.ZERO,
         Duration.ZERO);
   }
 
@@ -51,6 +70,7 @@ public record WorldOptions(
         0.002,
         0.02,
         0.01,
-        Duration.ofMillis(4));
+        Duration.ofMillis(4),
+        Duration.ZERO);
   }
 }

@@ -1,6 +1,7 @@
 package io.arrowraft.rpc.grpc.tls;
 
 import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.CertificateNames;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -46,6 +47,11 @@ public final class ServerTls implements AutoCloseable {
   /** Creates the TLS handler for a new connection. */
   public SslHandler newHandler(ByteBufAllocator allocator) {
     return current.get().context().newHandler(allocator);
+  }
+
+  /** Returns the mapping of certificates to roles. */
+  public CertificateNames names() {
+    return options.names();
   }
 
   /** Returns the caller of a connection whose handshake has completed. */
