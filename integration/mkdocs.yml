@@ -69,6 +69,7 @@ nav:
       - Locking: sql/locking.md
       - Variables and session locks: sql/sessions.md
       - Performance: sql/performance.md
+      - Slow statements and lock waits: sql/monitoring.md
       - Differences from MySQL: sql/mysql-differences.md
       - SQL shell: sql/shell.md
       - SQL from Python: sql/python.md

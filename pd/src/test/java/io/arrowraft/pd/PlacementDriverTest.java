@@ -308,6 +308,8 @@ class PlacementDriverTest {
           "arrowraft.pd.Statistics/RecordRewrite",
           "arrowraft.pd.Jobs/ReportJob",
           "arrowraft.route.Routes/Probe",
+          "arrowraft.pd.SqlServers/PollSqlRequest",
+          "arrowraft.pd.SqlServers/CollectSqlReports",
           "arrowraft.pd.SchemaLeases/AcquireSchemaLease",
           "arrowraft.pd.SchemaLeases/RevokeSchemaLeases",
           "arrowraft.pd.SchemaLeases/WatchSchemaLeases",

@@ -13,6 +13,7 @@ import io.arrowraft.cli.sqlserver.SqlServerCommand;
 import io.arrowraft.cli.store.StoreCommand;
 import io.arrowraft.cli.transfer.ExportCommand;
 import io.arrowraft.cli.transfer.ImportCommand;
+import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.runtime.files.LocalFiles;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -30,7 +31,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
     name = "arrowraft",
     mixinStandardHelpOptions = true,
-    version = "arrowraft 0.1.0",
+    version = "arrowraft " + SharedDefaults.RELEASE,
     description = "A distributed transactional key-value store that Apache Spark queries directly.")
 public final class ArrowraftCommand {
   private static final List<Class<?>> COMMANDS =

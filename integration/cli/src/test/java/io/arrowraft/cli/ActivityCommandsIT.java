@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;

@@ -7,6 +7,7 @@ import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.overview.OverviewPage;
 import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.source.DashboardSources;
+import io.arrowraft.dashboard.sql.SqlPages;
 import io.arrowraft.dashboard.stores.StoresPage;
 import io.arrowraft.dashboard.tables.TablePages;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class Dashboard {
     HeatMapPage heat = new HeatMapPage(sources);
     pages.add(heat.page());
     pages.addAll(new TablePages(sources, heat).pages());
+    pages.addAll(new SqlPages(sources).pages());
     pages.addAll(new ActivityPages(sources).pages());
 
     pages.add(new JobsPage(sources).page());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.BackupStatus;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
@@ -28,6 +29,7 @@ import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.kv.job.ReportedJob;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.PassableLocks;
+import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.operator.OperatorProgress;
 import io.arrowraft.pd.operator.Step;
@@ -57,6 +59,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -127,6 +130,31 @@ class DashboardIT {
         }
       }
     }
+  }
+
+  @Test
+  void showsLockedKeysOnlyToAdministrators() throws Exception {
+    TableSchema table = client.await(KeyLabels.read(client)).table(TABLE).orElseThrow();
+    List<Bytes> key = List.of(Bytes.wrap(TableKeys.rowKey(table, new Object[] {SECRET}, 0)));
+    PessimisticTransaction holder = client.await(client.beginPessimistic());
+    PessimisticTransaction waiter = client.await(client.beginPessimistic());
+    client.await(holder.lock(key));
+    waiter.setLockTimeout(Duration.ofMinutes(5));
+    CompletableFuture<Void> blocked = waiter.lock(key);
+    HttpClient administrator = browser(Role.ADMINISTRATOR);
+    await(() -> get(administrator, 0, "/dashboard/sessions").body().contains("&lt;b&gt;secret"));
+    HttpClient monitor = browser(Role.MONITOR);
+    for (String format : List.of("", "?format=json")) {
+      await(
+          () -> {
+            String page = get(monitor, 0, "/dashboard/sessions" + format).body();
+            assertThat(page).doesNotContain("secret");
+            return page.contains("onerror");
+          });
+    }
+    client.await(holder.rollback());
+    client.await(blocked);
+    client.await(waiter.rollback());
   }
 
   @Test

@@ -75,7 +75,17 @@ class DashboardPagesTest {
   @Test
   void everyPageHasAnHtmlAndAJsonFormWithoutACatalog() throws IOException {
     for (String path :
-        List.of("", "/stores", "/heat-map", "/tables", "/queries", "/slow-requests", "/jobs")) {
+        List.of(
+            "",
+            "/stores",
+            "/heat-map",
+            "/tables",
+            "/queries",
+            "/slow-requests",
+            "/jobs",
+            "/sql-servers",
+            "/statements",
+            "/sessions")) {
       HttpResult page = cluster.get("/dashboard" + path);
       assertThat(page.status()).as(path).isEqualTo(200);
       assertThat(page.body())

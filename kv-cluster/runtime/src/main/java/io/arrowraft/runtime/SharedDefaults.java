@@ -2,6 +2,9 @@ package io.arrowraft.runtime;
 
 /** Defaults on which servers, clients and tools must agree. */
 public final class SharedDefaults {
+  /** The version of the product, as opposed to that of the protocol. */
+  public static final String RELEASE = "0.1.0";
+
   public static final String HOST = "127.0.0.1";
   public static final int PD_PORT = 2379;
   public static final int STORE_PORT = 20160;

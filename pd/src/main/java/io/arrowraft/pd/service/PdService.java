@@ -6,6 +6,7 @@ import io.arrowraft.proto.pd.JobsGrpc;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ReportJobResponse;
 import io.arrowraft.proto.pd.SchemaLeasesGrpc;
+import io.arrowraft.proto.pd.SqlServersGrpc;
 import io.arrowraft.proto.pd.StatisticsGrpc;
 import io.arrowraft.proto.pdpb.PDGrpc;
 import io.arrowraft.runtime.EventLoop;
@@ -24,6 +25,7 @@ public final class PdService {
           StatisticsGrpc.SERVICE_NAME,
           GarbageCollectionGrpc.SERVICE_NAME,
           JobsGrpc.SERVICE_NAME,
+          SqlServersGrpc.SERVICE_NAME,
           SchemaLeasesGrpc.SERVICE_NAME);
 
   private PdService() {}
@@ -44,6 +46,7 @@ public final class PdService {
         gc(leader, loop),
         schemaLeases(leader, loop),
         jobs(leader, loop),
+        sqlServers(leader, loop, time),
         keyspaces(leader, loop));
   }
 
@@ -58,6 +61,13 @@ public final class PdService {
               return CompletableFuture.completedFuture(
                   ReportJobResponse.newBuilder().setHeader(ok).build());
             });
+    return service.build();
+  }
+
+  private static RpcService sqlServers(LeaderState leader, EventLoop loop, TimeSource time) {
+    RpcService.Builder service = RpcService.named(SqlServersGrpc.SERVICE_NAME);
+    new SqlServerRelay(loop, time, leader.stores()::leadingSinceNanos)
+        .bind(new PdRpcBindings(service, leader, loop));
     return service.build();
   }
 

@@ -35,6 +35,11 @@ public final class StoreRegistry {
     leadingSince = time.nanos();
   }
 
+  /** Returns the monotonic time at which this member last became the leader. */
+  public long leadingSinceNanos() {
+    return leadingSince;
+  }
+
   /** Records a store heartbeat. */
   public void heartbeat(StoreStats stats) {
     lastHeartbeats.put(stats.getStoreId(), new LastHeartbeat(stats, time.nanos()));

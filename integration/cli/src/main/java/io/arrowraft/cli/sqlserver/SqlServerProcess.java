@@ -20,6 +20,8 @@ import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.flight.FlightSqlServer;
 import io.arrowraft.sql.mysql.MysqlServer;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +78,9 @@ public final class SqlServerProcess implements AutoCloseable {
         .addCertificate(
             "sql", settings.get(SqlSettings.TLS_CERT_PATH), settings.get(SqlSettings.TLS_KEY_PATH));
     phase = Phase.SERVING;
+    engine.register(
+        reachableHost() + ":" + mysql.port(),
+        () -> phase == Phase.SERVING && engine.accounts().clusterProblem().isEmpty());
   }
 
   private void openStatus(Telemetry telemetry) {
@@ -95,6 +100,18 @@ public final class SqlServerProcess implements AutoCloseable {
         new HttpServers("sql", GrpcTransportOptions.defaults().withSecurity(security(settings)))
             .bind(statusHost(settings), settings.get(SqlSettings.STATUS_PORT), routes);
     opened.add(() -> status.close(Duration.ZERO));
+  }
+
+  /** Returns the host for the list of servers, in which a wildcard address would identify none. */
+  private String reachableHost() {
+    String host = settings.get(SqlSettings.HOST);
+    try {
+      return InetAddress.getByName(host).isAnyLocalAddress()
+          ? InetAddress.getLocalHost().getHostName()
+          : host;
+    } catch (UnknownHostException unnamed) {
+      return host;
+    }
   }
 
   private Optional<String> unreadyReason() {

@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.activity;
 
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.page.Paged;

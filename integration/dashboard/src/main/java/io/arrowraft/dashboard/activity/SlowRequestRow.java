@@ -1,7 +1,7 @@
 package io.arrowraft.dashboard.activity;
 
-import io.arrowraft.dashboard.label.KeyLabel;
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabel;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.proto.activity.ListSlowRequestsResponse;

@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.heat;
 
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.state.NotLeaderException;

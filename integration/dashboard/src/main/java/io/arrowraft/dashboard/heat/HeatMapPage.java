@@ -1,9 +1,9 @@
 package io.arrowraft.dashboard.heat;
 
+import io.arrowraft.catalog.label.KeyLabel;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.activity.ActivityFilter;
 import io.arrowraft.dashboard.heat.HeatRange.Traffic;
-import io.arrowraft.dashboard.label.KeyLabel;
-import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.source.DashboardSources;

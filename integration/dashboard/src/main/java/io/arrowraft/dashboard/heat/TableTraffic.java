@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.heat;
 
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabels;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.arrowraft.dashboard.jobs;
 import com.google.protobuf.ByteString;
 import io.arrowraft.catalog.BackupStatus;
 import io.arrowraft.catalog.change.JobProgress;
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.page.Formats;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.page.PageRoute;

@@ -1,7 +1,7 @@
 package io.arrowraft.dashboard.source;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.main.PdExtension;
 import io.arrowraft.pd.member.MemberCalls;

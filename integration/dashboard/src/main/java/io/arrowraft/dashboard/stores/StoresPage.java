@@ -1,7 +1,7 @@
 package io.arrowraft.dashboard.stores;
 
-import io.arrowraft.dashboard.label.KeyLabel;
-import io.arrowraft.dashboard.label.KeyLabels;
+import io.arrowraft.catalog.label.KeyLabel;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.page.PageRoute;

@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.stores;
 
-import io.arrowraft.dashboard.label.KeyLabel;
+import io.arrowraft.catalog.label.KeyLabel;
 import io.arrowraft.dashboard.load.LoadInterval;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.Observed;

@@ -1,6 +1,6 @@
 package io.arrowraft.dashboard.tables;
 
-import io.arrowraft.dashboard.label.KeyLabel;
+import io.arrowraft.catalog.label.KeyLabel;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.Observed;
 import java.util.List;

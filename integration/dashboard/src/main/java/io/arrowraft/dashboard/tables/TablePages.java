@@ -1,7 +1,7 @@
 package io.arrowraft.dashboard.tables;
 
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.heat.HeatMapPage;
-import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.PageException;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.page.PageRoute;

@@ -1,7 +1,7 @@
 package io.arrowraft.dashboard.tables;
 
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.heat.TableTraffic;
-import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.pd.flow.HotRegion;
 import io.arrowraft.pd.http.ClusterStatus;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.catalog.label.KeyLabel;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.catalog.record.MetaCounter;
-import io.arrowraft.dashboard.label.KeyLabel;
-import io.arrowraft.dashboard.label.KeyLabels;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.source.Observed;
 import io.arrowraft.proto.activity.RangeTraffic;

@@ -33,6 +33,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The SQL engine of one server, without a protocol. Thread-safe. */
 public final class SqlEngine implements AutoCloseable {
@@ -131,6 +132,7 @@ public final class SqlEngine implements AutoCloseable {
   public void warmUp() {
     try (SqlSession session =
         open(SqlAccounts.internalUser(), Dialect.MYSQL, "warm-up", () -> {})) {
+      session.disableRecording();
       session.execute(
           "warm-up",
           statement -> {
@@ -159,6 +161,14 @@ public final class SqlEngine implements AutoCloseable {
   /** Fails with {@link SqlError#SERVER_SHUTDOWN} once {@link #drain} has been called. */
   public void requireNotDraining() {
     sessions.requireNotDraining();
+  }
+
+  /** Lists this server in the cluster's system tables and on the dashboard, until it is closed. */
+  public void register(String address, BooleanSupplier ready) {
+    sessions
+        .activity()
+        .register(
+            address, context.settings().get(SqlSettings.LABELS).getOrDefault("zone", ""), ready);
   }
 
   SessionRegistry sessions() {

@@ -17,6 +17,7 @@ import io.arrowraft.sql.session.SystemVariable;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
+import io.arrowraft.sql.text.StatementDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,8 @@ public final class SqlSession implements AutoCloseable {
   /** The second words of the {@code SHOW} statements that report on the previous statement. */
   private static final Set<String> DIAGNOSTICS = Set.of("WARNINGS", "ERRORS", "COUNT");
 
+  private static final StatementDigest PREPARATION = StatementDigest.of("(prepare)");
+
   private final SqlEngine engine;
   private final ClientSession state;
   private final SessionCommands commands;
@@ -43,6 +46,7 @@ public final class SqlSession implements AutoCloseable {
   private final NamedStatements named;
   private ClientFiles files = ClientFiles.DISABLED;
   private StatementRun current;
+  private boolean recorded = true;
 
   /** The error message for DML; null if DML is allowed. */
   private String writeRejection;
@@ -79,7 +83,7 @@ public final class SqlSession implements AutoCloseable {
         return audit.run(
             () -> StatementAudit.redact(text, true),
             account.get().commitsTransaction(),
-            () -> run(() -> text.keyword(0) + " ...", account.get(), Kind.OTHER));
+            () -> run(() -> text.keyword(0) + " ...", text.digest(), account.get(), Kind.OTHER));
       }
       Optional<SqlCommand> command =
           parse(
@@ -90,7 +94,7 @@ public final class SqlSession implements AutoCloseable {
         return audit.run(
             () -> StatementAudit.redact(text, false),
             command.get().commitsTransaction() || text.token(0).is("KILL"),
-            () -> run(text::source, command.get(), kind));
+            () -> run(text::source, text.digest(), command.get(), kind));
       }
     }
     return audit.run(
@@ -123,6 +127,7 @@ public final class SqlSession implements AutoCloseable {
   private StatementResult runPlanned(SqlText text, List<SqlValue> arguments) {
     return start(
             text::source,
+            text.digest(),
             text.needsTransaction(),
             text.isWrite() ? Kind.WRITE : Kind.QUERY,
             timeout())
@@ -145,7 +150,7 @@ public final class SqlSession implements AutoCloseable {
     return audit.run(
         () -> description,
         command.commitsTransaction(),
-        () -> run(() -> description, command, Kind.OTHER));
+        () -> run(() -> description, StatementDigest.of(description), command, Kind.OTHER));
   }
 
   private <T> T parse(Supplier<T> parser) {
@@ -159,14 +164,16 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  private StatementResult run(Supplier<String> description, SqlCommand command, Kind kind) {
+  private StatementResult run(
+      Supplier<String> description, StatementDigest digest, SqlCommand command, Kind kind) {
     if (command.writesRows()) {
       requireWritable();
     }
     if (!command.commitsTransaction()) {
-      return start(description, command.writesRows(), kind, timeout()).run(command, Long.MAX_VALUE);
+      return start(description, digest, command.writesRows(), kind, timeout())
+          .run(command, Long.MAX_VALUE);
     }
-    return start(description, false, Kind.DDL, Duration.ZERO)
+    return start(description, digest, false, Kind.DDL, Duration.ZERO)
         .run(
             context -> {
               requireWritable();
@@ -178,11 +185,18 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private StatementRun start(
-      Supplier<String> description, boolean writing, Kind kind, Duration timeout) {
+      Supplier<String> description,
+      StatementDigest digest,
+      boolean writing,
+      Kind kind,
+      Duration timeout) {
     closeResult();
     current =
         new StatementRun(
-            engine.sessions().start(state, description, writing, timeout), engine.meters(), kind);
+            engine.sessions().start(state, description, digest, writing, timeout),
+            engine.meters(),
+            kind,
+            recorded);
     return current;
   }
 
@@ -222,7 +236,7 @@ public final class SqlSession implements AutoCloseable {
     audit.run(
         () -> StatementAudit.redact(text, false),
         false,
-        () -> run(text::source, describe, Kind.OTHER));
+        () -> run(text::source, PREPARATION, describe, Kind.OTHER));
     return new PreparedSql(text, List.copyOf(columns));
   }
 
@@ -233,6 +247,11 @@ public final class SqlSession implements AutoCloseable {
   private List<ResultColumn> describe(SqlText text, StatementContext context) {
     state.running().detach();
     return hasPlan(text) ? engine.planned().planner().describe(text, context) : List.of();
+  }
+
+  /** Keeps the statements out of the statistics and the slow query log. */
+  void disableRecording() {
+    recorded = false;
   }
 
   /** Enables {@code LOAD DATA LOCAL}. */

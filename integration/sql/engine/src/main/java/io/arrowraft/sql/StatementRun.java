@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.catalyst.InternalRow;
 
 /**
@@ -34,6 +35,7 @@ final class StatementRun implements RowStream {
   private final StatementMeters meters;
   private final StatementMeters.Kind kind;
   private final BiConsumer<SqlError, String> warnings;
+  private final boolean recorded;
   private RowStream rows;
   private long remainingRows;
   private long returnedRows;
@@ -42,7 +44,12 @@ final class StatementRun implements RowStream {
   /** The error for later reads if the statement ended before its last row; otherwise null. */
   private SqlException failure;
 
-  StatementRun(RunningStatement statement, StatementMeters meters, StatementMeters.Kind kind) {
+  StatementRun(
+      RunningStatement statement,
+      StatementMeters meters,
+      StatementMeters.Kind kind,
+      boolean recorded) {
+    this.recorded = recorded;
     this.statement = statement;
     this.meters = meters;
     this.kind = kind;
@@ -85,6 +92,7 @@ final class StatementRun implements RowStream {
           throw fail(error);
         }
         meters.onRetry();
+        statement.trace().onRetry();
         statement.effects().undo();
         statement.session().clearConditions();
       }
@@ -150,8 +158,10 @@ final class StatementRun implements RowStream {
       T next = Warnings.collect(warnings, source);
       if (next == null) {
         succeed(null);
-      } else {
+      } else if (next instanceof InternalRow) {
         returnedRows++;
+      } else if (next instanceof VectorSchemaRoot batch) {
+        returnedRows += batch.getRowCount();
       }
       return next;
     } catch (Throwable thrown) {
@@ -174,6 +184,7 @@ final class StatementRun implements RowStream {
   private void succeed(UpdateResult update) {
     closeRows();
     statement.succeed();
+    statement.trace().onResult(returnedRows, update == null ? 0 : update.affectedRows());
     if (!statement.isDetached()) {
       statement.session().setRowCount(update);
     }
@@ -205,6 +216,7 @@ final class StatementRun implements RowStream {
   private SqlException fail(SqlException error) {
     failure = error;
     meters.onError(error.error());
+    statement.trace().onError(error.error());
     statement.session().recordError(error);
     statement.session().setRowCount(null);
     finish();
@@ -221,7 +233,11 @@ final class StatementRun implements RowStream {
 
   private void finish() {
     finished = true;
+    Duration latency = statement.elapsed();
+    if (recorded) {
+      statement.record(latency);
+    }
     statement.finish();
-    meters.onFinish(kind, statement.elapsed());
+    meters.onFinish(kind, latency);
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.kv.txn;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.LockConflictException;
@@ -13,6 +14,7 @@ import io.arrowraft.kv.region.RegionOutcome;
 import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.kv.retry.BackoffKind;
 import io.arrowraft.proto.kvrpcpb.Assertion;
+import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.KeyError;
 import io.arrowraft.proto.kvrpcpb.LockInfo;
 import io.arrowraft.proto.kvrpcpb.Mutation;
@@ -29,6 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Acquires and tracks the locks of a pessimistic transaction. A statement locks either all its keys
@@ -77,6 +80,8 @@ final class KeyLocks {
   private boolean released;
 
   private volatile boolean failWaits;
+  private volatile ByteString tag = ByteString.EMPTY;
+  private final AtomicLong waitedNanos = new AtomicLong();
 
   /**
    * What a statement does with its keys: lock them, lock and read them, or lock them and require
@@ -100,6 +105,16 @@ final class KeyLocks {
   /** See {@link PessimisticTransaction#failLockWaits}. */
   void failWaits(boolean enabled) {
     failWaits = enabled;
+  }
+
+  /** See {@link PessimisticTransaction#setLockTag}. */
+  void setTag(ByteString value) {
+    tag = value;
+  }
+
+  /** See {@link PessimisticTransaction#lockWaitNanos}. */
+  long waitedNanos() {
+    return waitedNanos.get();
   }
 
   /** Estimates the heap that the locked keys occupy. Any thread may call it. */
@@ -188,12 +203,12 @@ final class KeyLocks {
             backoff -> LockRelease.release(calls, keys, startTs, upTo, backoff));
   }
 
-  private void keepAlive() {
+  private void keepAlive(String caller) {
     LockTimes times = calls.options().locks();
     heartbeat =
         new LockHeartbeat(
             calls, age, primary, startTs, times.heartbeatInterval(), times.managedTtl());
-    heartbeat.start(times.pessimisticMax());
+    heartbeat.start(times.pessimisticMax(), caller);
     transactions.keptAlive().add(this);
   }
 
@@ -301,7 +316,7 @@ final class KeyLocks {
         forUpdateTs = readTs;
       }
       if (heartbeat == null) {
-        keepAlive();
+        keepAlive(backoff.trace().caller());
       }
     }
 
@@ -366,7 +381,7 @@ final class KeyLocks {
       return calls
           .send(
               batch.region(),
-              TxnRequests.lock(context -> request(batch).setContext(context).build()),
+              TxnRequests.lock(context -> request(batch).setContext(tagged(context)).build()),
               branch)
           .thenCompose(
               outcome ->
@@ -386,6 +401,15 @@ final class KeyLocks {
       return rest.isEmpty()
           ? CompletableFuture.completedFuture(List.of())
           : lockBatch(new RegionBatch<>(batch.region(), rest), branch);
+    }
+
+    /**
+     * The request for a transaction's first key cannot be part of a deadlock, so it needs no tag.
+     */
+    private Context tagged(Context context) {
+      return tag.isEmpty() || (first && keys.size() == 1)
+          ? context
+          : context.toBuilder().setResourceGroupTag(tag).build();
     }
 
     private PessimisticLockRequest.Builder request(RegionBatch<Bytes> batch) {
@@ -412,6 +436,7 @@ final class KeyLocks {
 
     private CompletableFuture<List<Bytes>> onResponse(
         RegionBatch<Bytes> batch, PessimisticLockResponse response, Backoff branch) {
+      waitedNanos.addAndGet(response.getLockWaitNs());
       List<LockInfo> blocking = new ArrayList<>();
       for (KeyError error : response.getErrorsList()) {
         if (error.hasLocked()) {

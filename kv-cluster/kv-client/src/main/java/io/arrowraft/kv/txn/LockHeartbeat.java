@@ -30,6 +30,7 @@ final class LockHeartbeat {
   private final Duration ttl;
   private Timer next = () -> {};
   private Duration ageMax = NO_AGE_LIMIT;
+  private String caller = "";
   private boolean stopped;
 
   /**
@@ -54,15 +55,17 @@ final class LockHeartbeat {
   }
 
   void start() {
-    start(NO_AGE_LIMIT);
+    start(NO_AGE_LIMIT, "");
   }
 
   /**
    * Starts sending heartbeats.
    *
    * @param ageMax transaction age after which heartbeats stop
+   * @param caller empty for the client's application name
    */
-  void start(Duration ageMax) {
+  void start(Duration ageMax, String caller) {
+    this.caller = caller;
     this.ageMax = ageMax;
     next = calls.loop().schedule(interval, this::beat);
   }
@@ -92,7 +95,7 @@ final class LockHeartbeat {
                                 .setStartVersion(startTs)
                                 .setAdviseLockTtl(age.lockTtlMillis(ttl))
                                 .build()),
-                    backoff))
+                    backoff.onBehalfOf(caller)))
         .whenComplete((response, failure) -> scheduleNext(failure == null));
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.kv.txn;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
@@ -14,6 +15,7 @@ import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.kv.keyvalue.Wire;
 import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.runtime.Async;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -173,6 +175,16 @@ public final class PessimisticTransaction implements WritableTransaction {
    */
   public void failLockWaits(boolean enabled) {
     locks.failWaits(enabled);
+  }
+
+  /** Sets a number that identifies the following lock requests in the reports of deadlocks. */
+  public void setLockTag(long tag) {
+    locks.setTag(ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, tag)));
+  }
+
+  /** Returns the sum of the times for which lock requests have waited for other transactions. */
+  public long lockWaitNanos() {
+    return locks.waitedNanos();
   }
 
   /** Tries one-phase or async commit even if the client's options do not enable them. */

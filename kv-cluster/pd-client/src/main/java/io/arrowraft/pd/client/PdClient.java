@@ -9,6 +9,10 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.ResolvedRange;
+import io.arrowraft.proto.pd.SqlCollectRequest;
+import io.arrowraft.proto.pd.SqlCollectResponse;
+import io.arrowraft.proto.pd.SqlPollRequest;
+import io.arrowraft.proto.pd.SqlPollResponse;
 import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pdpb.StoreHeartbeatResponse;
@@ -110,6 +114,12 @@ public interface PdClient extends AutoCloseable {
 
   /** Reports the progress of a job. A placement driver of an older release ignores the report. */
   CompletableFuture<Void> reportJob(JobReport job);
+
+  /** Registers an SQL server, and waits briefly for a request to it. */
+  CompletableFuture<SqlPollResponse> pollSqlRequest(SqlPollRequest poll);
+
+  /** Requests a report from every SQL server. */
+  CompletableFuture<SqlCollectResponse> collectSqlReports(SqlCollectRequest request);
 
   /** Returns the store with the given id, even if it is a tombstone. */
   CompletableFuture<Optional<StoreInfo>> store(long storeId);

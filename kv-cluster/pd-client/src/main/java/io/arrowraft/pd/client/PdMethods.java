@@ -22,6 +22,11 @@ import io.arrowraft.proto.pd.ReportJobResponse;
 import io.arrowraft.proto.pd.RevokeSchemaLeasesResponse;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
 import io.arrowraft.proto.pd.SchemaLeasesGrpc;
+import io.arrowraft.proto.pd.SqlCollectRequest;
+import io.arrowraft.proto.pd.SqlCollectResponse;
+import io.arrowraft.proto.pd.SqlPollRequest;
+import io.arrowraft.proto.pd.SqlPollResponse;
+import io.arrowraft.proto.pd.SqlServersGrpc;
 import io.arrowraft.proto.pd.StatisticsGrpc;
 import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
@@ -161,6 +166,13 @@ final class PdMethods {
           RpcMethods.of(StatisticsGrpc.getRangeStatisticsMethod()),
           RangeStatisticsResponse::getHeader);
 
+  static final PdCalls.Kind<SqlPollRequest, SqlPollResponse> POLL_SQL_REQUEST =
+      new PdCalls.Kind<>(
+          RpcMethods.of(SqlServersGrpc.getPollSqlRequestMethod()), SqlPollResponse::getHeader);
+  static final PdCalls.Kind<SqlCollectRequest, SqlCollectResponse> COLLECT_SQL_REPORTS =
+      new PdCalls.Kind<>(
+          RpcMethods.of(SqlServersGrpc.getCollectSqlReportsMethod()),
+          SqlCollectResponse::getHeader);
   static final PdCalls.Kind<ReportJobRequest, ReportJobResponse> REPORT_JOB =
       new PdCalls.Kind<>(
           RpcMethods.of(JobsGrpc.getReportJobMethod()), ReportJobResponse::getHeader);

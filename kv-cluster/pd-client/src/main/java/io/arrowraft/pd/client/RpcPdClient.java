@@ -19,6 +19,10 @@ import io.arrowraft.proto.pd.RecordRewriteRequest;
 import io.arrowraft.proto.pd.ReportJobRequest;
 import io.arrowraft.proto.pd.ResolvedRange;
 import io.arrowraft.proto.pd.SchemaLeaseRequest;
+import io.arrowraft.proto.pd.SqlCollectRequest;
+import io.arrowraft.proto.pd.SqlCollectResponse;
+import io.arrowraft.proto.pd.SqlPollRequest;
+import io.arrowraft.proto.pd.SqlPollResponse;
 import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pd.WatchSchemaLeasesRequest;
@@ -314,6 +318,18 @@ public final class RpcPdClient implements PdClient {
             header -> ReportJobRequest.newBuilder().setHeader(header).setJob(job).build())
         .thenAccept(response -> {})
         .exceptionallyCompose(failure -> ifUnimplemented(failure, null));
+  }
+
+  @Override
+  public CompletableFuture<SqlPollResponse> pollSqlRequest(SqlPollRequest poll) {
+    return calls.call(
+        PdMethods.POLL_SQL_REQUEST, header -> poll.toBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public CompletableFuture<SqlCollectResponse> collectSqlReports(SqlCollectRequest request) {
+    return calls.call(
+        PdMethods.COLLECT_SQL_REPORTS, header -> request.toBuilder().setHeader(header).build());
   }
 
   private static SchemaLeaseRequest lease(

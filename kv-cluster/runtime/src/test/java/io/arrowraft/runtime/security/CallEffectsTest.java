@@ -23,6 +23,7 @@ class CallEffectsTest {
       case READ ->
           """
           Tikv/KvGet Tikv/KvScan Tikv/KvBatchGet Tikv/KvScanLock Tikv/KvBufferBatchGet
+          SqlServers/CollectSqlReports
           Tikv/GetLockWaitInfo Tikv/MvccGetByKey Tikv/MvccGetByStartTs Tikv/RawGet Tikv/RawBatchGet
           Tikv/RawScan Tikv/RawBatchScan Tikv/RawGetKeyTTL Tikv/RawChecksum Tikv/RawCoprocessor
           Tikv/Coprocessor Tikv/BatchCoprocessor Tikv/CoprocessorStream History/ScanChanges
@@ -47,7 +48,7 @@ class CallEffectsTest {
       case ADVISE ->
           """
           Tikv/BroadcastTxnStatus Tikv/SplitRegion ImportSST/SwitchMode PD/ScatterRegion
-          PD/SplitRegions Jobs/ReportJob
+          PD/SplitRegions Jobs/ReportJob SqlServers/PollSqlRequest
           """;
       case RESERVE ->
           """

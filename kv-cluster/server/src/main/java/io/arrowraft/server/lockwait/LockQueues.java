@@ -31,6 +31,7 @@ public final class LockQueues implements RegionObserver {
   private final TimeSource time;
   private final DeadlockDetector detector;
   private final int waitersMax;
+  private final LockHistory history;
   private final AtomicLongArray releases = new AtomicLongArray(RELEASE_COUNTERS);
   private final AtomicInteger waiters = new AtomicInteger();
   private final Map<Bytes, Queue> queues = new LinkedHashMap<>();
@@ -89,6 +90,7 @@ public final class LockQueues implements RegionObserver {
     this.time = time;
     this.detector = detector;
     this.waitersMax = waitersMax;
+    this.history = new LockHistory(time);
     Gauge.builder("arrowraft_server_lock_waiters", waiters, AtomicInteger::get)
         .description("Requests that are waiting for a pessimistic lock")
         .register(meters);
@@ -135,6 +137,10 @@ public final class LockQueues implements RegionObserver {
     if (!keys.isEmpty() && waiters.get() > 0) {
       loop.execute(() -> keys.forEach(this::releasedOne));
     }
+  }
+
+  public LockHistory history() {
+    return history;
   }
 
   /** Returns the current waits, for diagnostics. */
@@ -199,6 +205,7 @@ public final class LockQueues implements RegionObserver {
   private void abortDeadlocked(Waiter waiter, WaitFor reported, Deadlock deadlock) {
     if (waiter.edge.equals(reported) && leave(waiter)) {
       deadlocks.increment();
+      history.onDeadlock(deadlock);
       waiter.end.complete(new LockWaitOutcome.Deadlocked(deadlock));
     }
   }
@@ -206,6 +213,7 @@ public final class LockQueues implements RegionObserver {
   private void timeOut(Waiter waiter) {
     if (leave(waiter)) {
       timedOut.increment();
+      history.onTimeout(waiter.edge);
       waiter.end.complete(new LockWaitOutcome.TimedOut());
     }
   }

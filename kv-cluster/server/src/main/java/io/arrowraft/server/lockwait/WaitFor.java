@@ -13,15 +13,16 @@ import java.util.Objects;
  * @param holder start timestamp of the transaction that holds the lock
  * @param key the locked user key
  * @param tag the tag that the client attached to its request, which is echoed in errors
+ * @param caller the description that the waiting client gives of itself
  */
-public record WaitFor(long waiter, long holder, Bytes key, ByteString tag) {
+public record WaitFor(long waiter, long holder, Bytes key, ByteString tag, String caller) {
   public WaitFor {
     Objects.requireNonNull(key, "key");
     Objects.requireNonNull(tag, "tag");
   }
 
   WaitFor on(long newHolder) {
-    return new WaitFor(waiter, newHolder, key, tag);
+    return new WaitFor(waiter, newHolder, key, tag, caller);
   }
 
   /** Converts to the wire format used by stores and clients. */
@@ -32,6 +33,7 @@ public record WaitFor(long waiter, long holder, Bytes key, ByteString tag) {
         .setKey(UnsafeByteOperations.unsafeWrap(key.unsafeArray()))
         .setKeyHash(hash(key))
         .setResourceGroupTag(tag)
+        .setCaller(caller)
         .build();
   }
 
@@ -40,7 +42,8 @@ public record WaitFor(long waiter, long holder, Bytes key, ByteString tag) {
         entry.getTxn(),
         entry.getWaitForTxn(),
         Bytes.wrap(entry.getKey().toByteArray()),
-        entry.getResourceGroupTag());
+        entry.getResourceGroupTag(),
+        entry.getCaller());
   }
 
   /**

@@ -19,7 +19,7 @@
  * </ol>
  *
  * <p>Suggested reading order: {@code WaitForGraph}, {@code LockQueues}, {@code
- * DeadlockDetectorService}, {@code ClusterDeadlockDetector}. Threading: each class documents the
- * event loop that owns it.
+ * DeadlockDetectorService}, {@code ClusterDeadlockDetector}, {@code LockHistory}. Threading: each
+ * class documents the event loop that owns it.
  */
 package io.arrowraft.server.lockwait;

@@ -1,8 +1,9 @@
 package io.arrowraft.server.service;
 
-import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.server.lockwait.Deadlock;
 import io.arrowraft.server.lockwait.LockQueues;
@@ -10,6 +11,7 @@ import io.arrowraft.server.lockwait.LockWait;
 import io.arrowraft.server.lockwait.LockWaitOutcome;
 import io.arrowraft.server.lockwait.WaitFor;
 import io.arrowraft.server.region.RegionContext;
+import io.arrowraft.server.slowlog.RequestFields;
 import io.arrowraft.server.txn.TxnCommands;
 import io.arrowraft.storage.mvcc.LockedKey;
 import io.arrowraft.storage.txn.AcquirePessimisticLocks;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Runs one pessimistic lock request, retrying until it acquires its locks, fails or times out
@@ -36,6 +39,9 @@ final class LockAttempts {
   private final LockQueues queues;
   private final LockRequest request;
   private final RpcCall call;
+  private final TimeSource time;
+
+  private final AtomicLong waitedNanos = new AtomicLong();
 
   /**
    * The parameters of a lock request.
@@ -43,7 +49,7 @@ final class LockAttempts {
    * @param waitDeadline the deadline for waiting; empty for no waiting
    * @param detect whether to run deadlock detection, because the transaction holds locks that other
    *     transactions may wait for
-   * @param tag the client's resource group tag, included in a deadlock error
+   * @param context has the client's tag and caller, which describe a wait
    */
   record LockRequest(
       RegionContext region,
@@ -51,7 +57,7 @@ final class LockAttempts {
       long byteSize,
       Optional<Deadline> waitDeadline,
       boolean detect,
-      ByteString tag) {}
+      Context context) {}
 
   /**
    * The outcome of a lock request. If {@code deadlock} is present, it is reported instead of {@code
@@ -62,11 +68,17 @@ final class LockAttempts {
   /** A woken waiter's right to retry locking a key before the other waiters for that key. */
   private record Turn(Bytes key, LockWaitOutcome.Turn right) {}
 
-  LockAttempts(TxnCommands commands, LockQueues queues, LockRequest request, RpcCall call) {
+  LockAttempts(
+      TxnCommands commands, LockQueues queues, LockRequest request, RpcCall call, TimeSource time) {
     this.commands = commands;
     this.queues = queues;
     this.request = request;
     this.call = call;
+    this.time = time;
+  }
+
+  long waitedNanos() {
+    return waitedNanos.get();
   }
 
   CompletionStage<Outcome> run() {
@@ -128,7 +140,11 @@ final class LockAttempts {
     LockedKey locked = blockingLock.get();
     WaitFor edge =
         new WaitFor(
-            request.command().startTs(), locked.lock().startTs(), locked.key(), request.tag());
+            request.command().startTs(),
+            locked.lock().startTs(),
+            locked.key(),
+            request.context().getResourceGroupTag(),
+            RequestFields.caller(request.context()));
     LockWait wait =
         new LockWait(
             edge,
@@ -137,9 +153,14 @@ final class LockAttempts {
             request.detect(),
             releases.get(locked.key()));
     Runnable waitEnded = request.region().times().beginLockWait(locked.key());
+    long began = time.nanos();
     return queues
         .await(wait)
-        .whenComplete((end, failure) -> waitEnded.run())
+        .whenComplete(
+            (end, failure) -> {
+              waitEnded.run();
+              waitedNanos.addAndGet(time.nanos() - began);
+            })
         .thenCompose(end -> afterWait(end, locked.key(), result));
   }
 

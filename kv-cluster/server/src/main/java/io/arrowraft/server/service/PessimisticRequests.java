@@ -15,12 +15,14 @@ import io.arrowraft.proto.kvrpcpb.PessimisticLockResponse;
 import io.arrowraft.proto.kvrpcpb.PessimisticLockWakeUpMode;
 import io.arrowraft.proto.kvrpcpb.PessimisticRollbackRequest;
 import io.arrowraft.proto.kvrpcpb.PessimisticRollbackResponse;
+import io.arrowraft.proto.kvrpcpb.TxnHeartBeatRequest;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.server.lockwait.LockQueues;
 import io.arrowraft.server.lockwait.LockWaitLimits;
 import io.arrowraft.server.region.RegionContext;
+import io.arrowraft.server.slowlog.RequestFields;
 import io.arrowraft.server.txn.TxnCommands;
 import io.arrowraft.storage.txn.AcquirePessimisticLocks;
 import io.arrowraft.storage.txn.AcquirePessimisticLocks.Acquired;
@@ -80,9 +82,12 @@ final class PessimisticRequests {
                       request.getSerializedSize(),
                       waitDeadline(request, region),
                       !request.getIsFirstLock(),
-                      request.getContext().getResourceGroupTag()),
-                  call);
-          return attempts.run().thenApply(outcome -> response(request, outcome));
+                      request.getContext()),
+                  call,
+                  time);
+          return attempts
+              .run()
+              .thenApply(outcome -> response(request, outcome, attempts.waitedNanos()));
         });
   }
 
@@ -152,8 +157,9 @@ final class PessimisticRequests {
   }
 
   private static PessimisticLockResponse response(
-      PessimisticLockRequest request, LockAttempts.Outcome outcome) {
-    PessimisticLockResponse.Builder response = PessimisticLockResponse.newBuilder();
+      PessimisticLockRequest request, LockAttempts.Outcome outcome, long waitedNanos) {
+    PessimisticLockResponse.Builder response =
+        PessimisticLockResponse.newBuilder().setLockWaitNs(waitedNanos);
     if (outcome.deadlock().isPresent()) {
       return response.addErrors(TxnErrors.deadlock(outcome.deadlock().get())).build();
     }
@@ -227,6 +233,12 @@ final class PessimisticRequests {
         });
   }
 
+  void noteCaller(TxnHeartBeatRequest heartbeat) {
+    queues
+        .history()
+        .onHeartbeat(heartbeat.getStartVersion(), RequestFields.caller(heartbeat.getContext()));
+  }
+
   CompletionStage<GetLockWaitInfoResponse> waiting(GetLockWaitInfoRequest request, RpcCall call) {
     return queues
         .waiting()
@@ -234,6 +246,7 @@ final class PessimisticRequests {
             waits -> {
               GetLockWaitInfoResponse.Builder response = GetLockWaitInfoResponse.newBuilder();
               waits.forEach(wait -> response.addEntries(wait.toProto()));
+              queues.history().addTo(response);
               return response.build();
             });
   }

@@ -83,7 +83,12 @@ record TikvService(
         .unary(RpcMethods.of(TikvGrpc.getKvFlushMethod()), txnWrites::flush)
         .unary(RpcMethods.of(TikvGrpc.getKvBufferBatchGetMethod()), txnReads::bufferBatchGet)
         .unary(RpcMethods.of(TikvGrpc.getGetLockWaitInfoMethod()), pessimistic::waiting)
-        .unary(RpcMethods.of(TikvGrpc.getKvTxnHeartBeatMethod()), txnWrites::heartBeat)
+        .unary(
+            RpcMethods.of(TikvGrpc.getKvTxnHeartBeatMethod()),
+            (request, call) -> {
+              pessimistic.noteCaller(request);
+              return txnWrites.heartBeat(request, call);
+            })
         .unary(RpcMethods.of(TikvGrpc.getKvGCMethod()), TikvService::collectGarbage)
         .unary(RpcMethods.of(TikvGrpc.getKvDeleteRangeMethod()), ranges::delete)
         .unary(RpcMethods.of(TikvGrpc.getUnsafeDestroyRangeMethod()), ranges::destroy)

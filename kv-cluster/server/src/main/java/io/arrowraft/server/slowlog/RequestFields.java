@@ -38,9 +38,13 @@ public final class RequestFields {
   /** Returns the sender, in a form that is short and safe to print on a terminal. */
   public static RequestOrigin origin(Context context, RpcCall call) {
     return RequestOrigin.newBuilder()
-        .setCaller(printable(context.getRequestSource()))
+        .setCaller(caller(context))
         .setCertificate(printable(call.caller().certificate()))
         .build();
+  }
+
+  public static String caller(Context context) {
+    return printable(context.getRequestSource());
   }
 
   private static String printable(String text) {

@@ -62,7 +62,7 @@ class DeadlockDetectorServiceTest {
   }
 
   private WaitAnswer reportWait(long waiter, long holder) {
-    WaitFor edge = new WaitFor(waiter, holder, Bytes.ofUtf8("k"), ByteString.EMPTY);
+    WaitFor edge = new WaitFor(waiter, holder, Bytes.ofUtf8("k"), ByteString.EMPTY, "");
     return watch
         .report(WaitNews.newBuilder().setBegins(edge.toProto()).setBoundMs(60_000).build())
         .orTimeout(20, TimeUnit.SECONDS)

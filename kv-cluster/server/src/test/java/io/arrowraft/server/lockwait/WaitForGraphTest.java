@@ -110,6 +110,7 @@ class WaitForGraphTest {
   }
 
   private static WaitFor edge(long waiter, long holder) {
-    return new WaitFor(waiter, holder, Bytes.ofUtf8("k" + waiter + "-" + holder), ByteString.EMPTY);
+    return new WaitFor(
+        waiter, holder, Bytes.ofUtf8("k" + waiter + "-" + holder), ByteString.EMPTY, "");
   }
 }

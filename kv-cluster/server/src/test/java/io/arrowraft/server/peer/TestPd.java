@@ -18,6 +18,10 @@ import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pd.GcProgress;
 import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.pd.ResolvedRange;
+import io.arrowraft.proto.pd.SqlCollectRequest;
+import io.arrowraft.proto.pd.SqlCollectResponse;
+import io.arrowraft.proto.pd.SqlPollRequest;
+import io.arrowraft.proto.pd.SqlPollResponse;
 import io.arrowraft.proto.pd.SyncRecoveryRecordRequest;
 import io.arrowraft.proto.pd.SyncRecoveryRecordResponse;
 import io.arrowraft.proto.pdpb.Merge;
@@ -342,6 +346,16 @@ public final class TestPd {
     @Override
     public CompletableFuture<Timestamp> lastRecovery(Bytes start, Bytes end) {
       return unused();
+    }
+
+    @Override
+    public CompletableFuture<SqlPollResponse> pollSqlRequest(SqlPollRequest poll) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<SqlCollectResponse> collectSqlReports(SqlCollectRequest request) {
+      throw new UnsupportedOperationException();
     }
 
     @Override

@@ -262,6 +262,15 @@ class PessimisticRequestsTest {
     assertThat(deadlock.getLockKey()).isEqualTo(utf8("a"));
     assertThat(deadlock.getDeadlockKey()).isEqualTo(utf8("b"));
     assertThat(deadlock.getWaitChainList()).extracting("txn").containsExactly(5L, 10L);
+    assertThat(
+            store
+                .call(
+                    TikvGrpc.getGetLockWaitInfoMethod(),
+                    GetLockWaitInfoRequest.getDefaultInstance())
+                .getDeadlocks(0)
+                .getChainList())
+        .extracting("txn")
+        .containsExactly(10L, 5L);
     rollback(10, "b");
     assertThat(first.orTimeout(20, TimeUnit.SECONDS).join().getErrorsList()).isEmpty();
   }

@@ -106,6 +106,16 @@ public final class SqlSettings {
               "A session that runs no statement for this long while it has an open transaction is"
                   + " disconnected, which releases its locks and its snapshot.");
 
+  public static final Setting<Duration> SLOW_LOG_THRESHOLD =
+      Setting.duration("sql.slow-log-threshold", "1s")
+          .range("0s", "24h")
+          .description(
+              "Default of the session variable long_query_time: a statement that takes longer is written to the log.");
+  public static final Setting<Integer> STATEMENT_DIGESTS_MAX =
+      Setting.integer("sql.max-statement-digests", 2_000)
+          .range(1, 100_000)
+          .description(
+              "Maximum number of normalized statements with their own statistics. Each takes up to 12 KiB of heap.");
   public static final Setting<Long> HEAP =
       Setting.size(
               "memory.heap-size",

@@ -246,6 +246,7 @@ public final class LocalExecutor {
       if (used != null) {
         rowsRead.increment((double) used.run().rowsRead());
         roundTrips.increment(used.run().roundTrips());
+        used.run().context().trace().onRowsRead(used.run().rowsRead());
         used.run().end();
         if (pool != null) {
           pool.idle.offer(used);

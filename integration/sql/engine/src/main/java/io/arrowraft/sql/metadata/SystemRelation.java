@@ -5,6 +5,7 @@ import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.collation.Collation;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.Decimal;
 import org.apache.spark.sql.types.MetadataBuilder;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
@@ -61,9 +63,13 @@ public final class SystemRelation implements Table {
     StructType fields = new StructType();
     for (String column : columns.split(" ", -1)) {
       DataType type =
-          column.endsWith("#")
-              ? DataTypes.LongType
-              : column.endsWith("@") ? DataTypes.TimestampNTZType : DataTypes.StringType;
+          switch (column.charAt(column.length() - 1)) {
+            case '#' -> DataTypes.LongType;
+            case '%' -> DataTypes.DoubleType;
+            case '$' -> DataTypes.createDecimalType(26, 0);
+            case '@' -> DataTypes.TimestampNTZType;
+            default -> DataTypes.StringType;
+          };
       MetadataBuilder metadata = new MetadataBuilder();
       if (fixedLabels) {
         metadata.putBoolean(FIXED_LABEL, true);
@@ -73,7 +79,7 @@ public final class SystemRelation implements Table {
             MysqlCollations.PROPERTY,
             column.endsWith("!") ? MysqlCollations.BINARY : Collation.UTF8MB4_GENERAL_CI.sqlName());
       }
-      fields = fields.add(column.replaceFirst("[#@!]$", ""), type, true, metadata.build());
+      fields = fields.add(column.replaceFirst("[#%$@!]$", ""), type, true, metadata.build());
     }
     this.name = name;
     this.schema = fields;
@@ -146,7 +152,11 @@ public final class SystemRelation implements Table {
           for (int i = 0; i < given.length; i++) {
             Object value = used.test(schema.apply(i).name()) ? given[i] : null;
             value = value instanceof Supplier<?> expensive ? expensive.get() : value;
-            if (value instanceof Number number) {
+            if (value instanceof Double) {
+              values[i] = value;
+            } else if (value instanceof BigDecimal large) {
+              values[i] = Decimal.apply(large, 26, 0);
+            } else if (value instanceof Number number) {
               values[i] = number.longValue();
             } else if (value instanceof String text) {
               values[i] = UTF8String.fromString(text);

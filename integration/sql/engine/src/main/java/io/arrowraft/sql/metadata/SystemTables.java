@@ -1,5 +1,6 @@
 package io.arrowraft.sql.metadata;
 
+import io.arrowraft.proto.pd.SqlReportRequest.Period;
 import io.arrowraft.sql.metadata.SystemRelation.Source;
 import io.arrowraft.sql.session.ResourceLines;
 import java.util.Collection;
@@ -7,10 +8,11 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The system tables that the resource {@code system-tables.txt} declares, with their sources. */
 public final class SystemTables {
-  /** Has the variables and the status, but is not listed as a database. */
+  /** Is not listed as a database. */
   static final String PERFORMANCE_SCHEMA = "performance_schema";
 
   private static final String SHOW = "show";
@@ -78,11 +80,24 @@ public final class SystemTables {
       case "COLLATION_CHARACTER_SET_APPLICABILITY" ->
           (scope, rows) -> ServerRelations.collations(row -> rows.add(row[0], row[1]));
       case "PROCESSLIST" -> ServerRelations.processes(Integer.MAX_VALUE);
+      case "CLUSTER_SQL_SERVERS" -> activity(ActivityRelations::servers);
+      case "CLUSTER_STATEMENTS" -> activity(table -> table.statements(Period.SINCE_START));
+      case "CLUSTER_RECENT_STATEMENTS" -> activity(table -> table.statements(Period.RECENT));
+      case "CLUSTER_SESSIONS" -> activity(ActivityRelations::sessions);
+      case "CLUSTER_LOCK_WAITS" -> activity(ActivityRelations::lockWaits);
+      case "CLUSTER_DEADLOCKS" -> activity(ActivityRelations::deadlocks);
+      case "INNODB_TRX" -> activity(ActivityRelations::innodbTransactions);
+      case "data_lock_waits" -> activity(ActivityRelations::dataLockWaits);
+      case "events_statements_summary_by_digest" -> activity(ActivityRelations::summaryByDigest);
       case "global_variables" -> ServerRelations.variables(true);
       case "session_variables" -> ServerRelations.variables(false);
       case "global_status", "session_status" -> ServerRelations::status;
       default -> (scope, rows) -> {};
     };
+  }
+
+  private static Source activity(Consumer<ActivityRelations> table) {
+    return (scope, rows) -> table.accept(new ActivityRelations(scope, rows));
   }
 
   private static Source sourceOfShow(String words) {

@@ -78,10 +78,12 @@ public final class QueryRouter implements AutoCloseable {
   /** The local executor reports each of its scans itself, with narrower ranges. */
   private void onStart(Route route, QueryPlan plan, StatementContext context) {
     meters.onStart(route);
+    context.trace().onRoute(route.label());
     PlanSources sources = selector.sources(plan);
     context.reads().beforeQuery(sources.current(), sources.unlocked());
     if (route != Route.LOCAL) {
       for (TableName table : sources.current()) {
+        context.trace().onAccess("Analytical scan " + table.name());
         context
             .reads()
             .beforeScan(table, context.reader(), null, () -> List.of(KeyRange.ALL), false);
@@ -138,6 +140,7 @@ public final class QueryRouter implements AutoCloseable {
   private StatementResult executeOnSpark(
       Function<SparkSession, LogicalPlan> command, StatementContext context) {
     meters.onStart(Route.SPARK);
+    context.trace().onRoute(Route.SPARK.label());
     QueryResult result = spark.executeUnchecked(command, context);
     if (!result.columns().isEmpty()) {
       return result;

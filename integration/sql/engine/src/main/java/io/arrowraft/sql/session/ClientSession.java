@@ -1,6 +1,7 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.kv.coprocessor.QueryTag;
+import io.arrowraft.sql.activity.ServerActivity;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlErrors;
 import io.arrowraft.sql.error.SqlException;
@@ -63,6 +64,9 @@ public final class ClientSession implements SessionState {
   private volatile long changedAtNanos = System.nanoTime();
   private volatile boolean killed;
 
+  /** The normalized text of the last statement. */
+  volatile String lastStatement = "";
+
   ClientSession(
       long id,
       SqlUser user,
@@ -123,6 +127,11 @@ public final class ClientSession implements SessionState {
   @Override
   public List<ClientSession> serverSessions() {
     return registry.all();
+  }
+
+  @Override
+  public ServerActivity activity() {
+    return registry.activity();
   }
 
   public String address() {

@@ -7,8 +7,10 @@ import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.Savepoint;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.sql.activity.StatementTrace;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.text.StatementDigest;
 import io.arrowraft.table.TableName;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +48,7 @@ public final class RunningStatement implements StatementContext {
   private final StatementReads reads = new StatementReads(this);
   private final ErrorRedaction redaction;
   private final StatementEffects effects;
+  private final StatementTrace trace;
   private final boolean writing;
   private boolean standalone;
   private boolean detached;
@@ -58,6 +61,8 @@ public final class RunningStatement implements StatementContext {
   /** The transaction, once this statement has begun to lock or write. */
   private PessimisticTransaction transaction;
 
+  private long earlierLockWaitNanos;
+
   /** The state of an open transaction before this statement; null in autocommit mode. */
   private Savepoint before;
 
@@ -68,6 +73,7 @@ public final class RunningStatement implements StatementContext {
       SessionRegistry registry,
       ClientSession session,
       Supplier<String> description,
+      StatementDigest digest,
       boolean writing,
       Duration timeout) {
     this.registry = registry;
@@ -75,6 +81,7 @@ public final class RunningStatement implements StatementContext {
     this.description = description;
     this.redaction = new ErrorRedaction(session.user());
     this.effects = new StatementEffects(session);
+    this.trace = new StatementTrace(digest, session.user().name(), session.database().orElse(""));
     this.writing = writing;
     this.timeout = timeout.isZero() ? TIMEOUT_MAX : timeout;
     this.memory = registry.memory().new Reservation("The statement");
@@ -163,6 +170,11 @@ public final class RunningStatement implements StatementContext {
   }
 
   @Override
+  public StatementTrace trace() {
+    return trace;
+  }
+
+  @Override
   public ErrorRedaction redaction() {
     return redaction;
   }
@@ -171,6 +183,8 @@ public final class RunningStatement implements StatementContext {
   public WritableTransaction transaction() {
     if (transaction == null) {
       transaction = session.transaction().forWrite(this);
+      transaction.setLockTag(trace.digest().hash());
+      earlierLockWaitNanos = transaction.lockWaitNanos();
       before = session.transaction().isOpen() ? transaction.savepoint() : null;
     }
     return transaction;
@@ -400,11 +414,20 @@ public final class RunningStatement implements StatementContext {
   }
 
   private void forgetAttempt() {
+    if (transaction != null) {
+      trace.onLockWait(transaction.lockWaitNanos() - earlierLockWaitNanos);
+    }
     optimistic = false;
     reads.reset();
     transaction = null;
     before = null;
     memory.shrink(Long.MAX_VALUE);
+  }
+
+  /** Adds the statement to the statistics, and to the slow query log if it was slow. */
+  public void record(Duration latency) {
+    double slowSeconds = (Double) session.variables().get(SystemVariable.LONG_QUERY_TIME);
+    session.lastStatement = registry.activity().record(session.id(), trace, latency, slowSeconds);
   }
 
   /** Releases the statement's memory and makes the session idle. */

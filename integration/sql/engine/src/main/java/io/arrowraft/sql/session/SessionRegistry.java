@@ -6,11 +6,14 @@ import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.catalog.session.SessionRecords;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.proto.pd.SessionSummary;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.sql.activity.ServerActivity;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.text.StatementDigest;
 import io.arrowraft.table.TableName;
 import io.micrometer.core.instrument.Gauge;
 import java.security.SecureRandom;
@@ -44,6 +47,7 @@ public final class SessionRegistry implements AutoCloseable {
   private final StatementMemoryPool memory;
   private final ClientShards clients;
   private final SnapshotProtection snapshots;
+  private final ServerActivity activity;
   private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
   private final Map<TableName, ClientSession> writeLocks = new ConcurrentHashMap<>();
   private final Cache<TableName, TableHandle> handles =
@@ -70,6 +74,12 @@ public final class SessionRegistry implements AutoCloseable {
     this.clients =
         new ClientShards(engine.client(), engine.settings().get(SqlSettings.CLIENT_SHARDS));
     this.snapshots = new SnapshotProtection(engine.client());
+    this.activity =
+        new ServerActivity(
+            engine.client(),
+            engine.settings().get(SqlSettings.STATEMENT_DIGESTS_MAX),
+            () -> all().stream().map(SessionRegistry::summary).toList(),
+            sessions::size);
     Gauge.builder("arrowraft_sql_sessions", sessions, Map::size)
         .description("Open SQL sessions.")
         .register(engine.meters());
@@ -95,6 +105,25 @@ public final class SessionRegistry implements AutoCloseable {
 
   ClientShards clients() {
     return clients;
+  }
+
+  public ServerActivity activity() {
+    return activity;
+  }
+
+  private static SessionSummary summary(ClientSession session) {
+    RunningStatement statement = session.running();
+    TransactionalReader transaction = session.transaction().started();
+    return SessionSummary.newBuilder()
+        .setId(session.id())
+        .setUser(session.user().name())
+        .setClient(session.address())
+        .setDatabase(session.database().orElse(""))
+        .setRunning(statement != null)
+        .setStateMs(session.timeInState().toMillis())
+        .setStatement(statement == null ? session.lastStatement : statement.trace().digest().text())
+        .setTransaction(transaction == null ? 0 : transaction.timestamp().value())
+        .build();
   }
 
   public StatementMemoryPool memory() {
@@ -172,8 +201,13 @@ public final class SessionRegistry implements AutoCloseable {
    * @param timeout zero for the longest timeout
    */
   public RunningStatement start(
-      ClientSession session, Supplier<String> description, boolean writing, Duration timeout) {
-    RunningStatement statement = new RunningStatement(this, session, description, writing, timeout);
+      ClientSession session,
+      Supplier<String> description,
+      StatementDigest digest,
+      boolean writing,
+      Duration timeout) {
+    RunningStatement statement =
+        new RunningStatement(this, session, description, digest, writing, timeout);
     session.setRunning(statement);
     if (session.isKilled()) {
       statement.finish();
@@ -229,6 +263,7 @@ public final class SessionRegistry implements AutoCloseable {
     sessions.values().forEach(ClientSession::kill);
     watchdog.execute(() -> snapshots.protect(Optional.empty()));
     watchdog.shutdown();
+    activity.close();
     clients.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.sql.activity.ServerActivity;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
@@ -59,6 +60,8 @@ public interface SessionState {
 
   /** Returns all sessions of the server, ordered by id. */
   List<ClientSession> serverSessions();
+
+  ServerActivity activity();
 
   /** Returns the result of {@code LAST_INSERT_ID()}. */
   long lastInsertId();

@@ -4,6 +4,7 @@ import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.sql.activity.StatementTrace;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.table.TableName;
@@ -34,6 +35,9 @@ public interface StatementContext {
   StatementReads reads();
 
   StatementEffects effects();
+
+  /** Returns what the statistics and the slow query log record about the statement. */
+  StatementTrace trace();
 
   /** Returns the filter through which the session passes the statement's error. */
   ErrorRedaction redaction();

@@ -36,6 +36,7 @@ public final class SystemVariable {
   public static final SystemVariable COLLATION_DATABASE = named("collation_database");
   public static final SystemVariable INNODB_LOCK_WAIT_TIMEOUT = named("innodb_lock_wait_timeout");
   public static final SystemVariable LOCK_WAIT_TIMEOUT = named("lock_wait_timeout");
+  public static final SystemVariable LONG_QUERY_TIME = named("long_query_time");
   public static final SystemVariable MAX_ERROR_COUNT = named("max_error_count");
   public static final SystemVariable MAX_EXECUTION_TIME = named("max_execution_time");
   public static final SystemVariable SQL_MODE = named("sql_mode");
@@ -100,6 +101,8 @@ public final class SystemVariable {
           settings -> (long) settings.get(SqlSettings.RECURSION_DEPTH_MAX);
       case "innodb_lock_wait_timeout" ->
           settings -> settings.get(SqlSettings.LOCK_WAIT_TIMEOUT).toSeconds();
+      case "long_query_time" ->
+          settings -> settings.get(SqlSettings.SLOW_LOG_THRESHOLD).toNanos() / 1e9;
       case "max_allowed_packet" -> settings -> settings.get(SqlSettings.MAX_ALLOWED_PACKET);
       case "max_binlog_size" -> settings -> settings.get(SqlSettings.BINLOG_FILE_SIZE);
       case "max_connections" -> settings -> (long) settings.get(SqlSettings.SESSIONS_MAX);
@@ -107,6 +110,8 @@ public final class SystemVariable {
           settings -> settings.get(SqlSettings.STATEMENT_TIMEOUT).toMillis();
       case "max_prepared_stmt_count" ->
           settings -> (long) settings.get(SqlSettings.PREPARED_STATEMENTS_MAX);
+      case "performance_schema_digests_size" ->
+          settings -> (long) settings.get(SqlSettings.STATEMENT_DIGESTS_MAX);
       case "port" -> settings -> (long) settings.get(SqlSettings.MYSQL_PORT);
       case "require_secure_transport" ->
           settings -> settings.get(SqlSettings.REQUIRE_SECURE_TRANSPORT) ? 1L : 0L;

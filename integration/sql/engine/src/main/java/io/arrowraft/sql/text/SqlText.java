@@ -28,6 +28,9 @@ public final class SqlText {
   private final boolean locking;
   private final Set<String> assignedVariables;
 
+  /** Computed on first use. A race only computes it twice. */
+  private StatementDigest digest;
+
   SqlText(
       String source,
       Dialect dialect,
@@ -185,6 +188,15 @@ public final class SqlText {
   /** Returns the variables before a {@code :=}, in lower case and with their prefixes. */
   public Set<String> assignedVariables() {
     return assignedVariables;
+  }
+
+  /** Returns the statement's identity in statistics. A prepared statement computes it only once. */
+  public StatementDigest digest() {
+    StatementDigest known = digest;
+    if (known == null) {
+      digest = known = new StatementDigest(tokens);
+    }
+    return known;
   }
 
   /** Returns the number of {@code ?} placeholders. */

@@ -25,6 +25,7 @@ import static org.apache.arrow.flight.sql.impl.FlightSql.SqlInfo.SQL_SEARCH_STRI
 import static org.apache.arrow.flight.sql.impl.FlightSql.SqlInfo.SQL_SELECT_FOR_UPDATE_SUPPORTED_VALUE;
 import static org.apache.arrow.flight.sql.impl.FlightSql.SqlInfo.SQL_TRANSACTIONS_SUPPORTED_VALUE;
 
+import io.arrowraft.runtime.SharedDefaults;
 import java.sql.Types;
 import java.util.Arrays;
 import java.util.List;
@@ -41,14 +42,14 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** The capabilities and column types of the server, as rows of metadata results. */
 final class ServerInfo {
-  private static final String VERSION = "0.1.0";
+
   private static final Map<Integer, Object> CAPABILITIES = new TreeMap<>();
 
   static {
     int anyCase = SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_CASE_INSENSITIVE_VALUE;
     String arrow = VectorSchemaRoot.class.getPackage().getImplementationVersion();
     CAPABILITIES.put(FLIGHT_SQL_SERVER_NAME_VALUE, "Arrowraft");
-    CAPABILITIES.put(FLIGHT_SQL_SERVER_VERSION_VALUE, VERSION);
+    CAPABILITIES.put(FLIGHT_SQL_SERVER_VERSION_VALUE, SharedDefaults.RELEASE);
     CAPABILITIES.put(FLIGHT_SQL_SERVER_ARROW_VERSION_VALUE, Objects.requireNonNullElse(arrow, ""));
     CAPABILITIES.put(FLIGHT_SQL_SERVER_READ_ONLY_VALUE, false);
     CAPABILITIES.put(FLIGHT_SQL_SERVER_SQL_VALUE, true);

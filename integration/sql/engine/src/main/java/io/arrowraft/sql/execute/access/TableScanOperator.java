@@ -56,9 +56,14 @@ public final class TableScanOperator extends LocalOperator {
    * A path with the properties that each execution needs.
    *
    * @param entries decodes index entries that have all needed columns; otherwise null
+   * @param summary describes the path for the statement's statistics
    */
   private record Candidate(
-      KeyPath path, boolean ordered, boolean residual, Function<KeyValue, Object[]> entries) {}
+      KeyPath path,
+      boolean ordered,
+      boolean residual,
+      Function<KeyValue, Object[]> entries,
+      String summary) {}
 
   private record Choice(Candidate candidate, KeySet keys) {}
 
@@ -120,7 +125,8 @@ public final class TableScanOperator extends LocalOperator {
                         ranking.hasResidual(path),
                         (path.index() == null || wait != null)
                             ? null
-                            : decoder.ofEntries(path.index())))
+                            : decoder.ofEntries(path.index()),
+                        describe(path, false, false)))
             .toList();
     this.descending = ranking.isDescending();
     this.memory = new BufferMemory(run);
@@ -132,6 +138,7 @@ public final class TableScanOperator extends LocalOperator {
     Choice choice = estimated == null ? choose() : estimated;
     estimated = null;
     KeyPath path = choice.candidate().path();
+    run.context().trace().onAccess(choice.candidate().summary());
     boolean ordered = choice.candidate().ordered();
     if (hints.order() != null) {
       hints.order().status().set(ordered);
@@ -393,22 +400,8 @@ public final class TableScanOperator extends LocalOperator {
     if (hints.order() != null) {
       hints.order().status().set(candidate.ordered());
     }
-    StringBuilder line = new StringBuilder();
-    line.append(path.isPoints() ? "Get " : path.isRestricted() ? "Range scan " : "Full scan ");
-    line.append(table.name());
-    if (path.index() != null) {
-      line.append(isCovering(candidate) ? " by covering index " : " by index ")
-          .append(path.index().name());
-    } else if (path.isRestricted() || candidate.ordered()) {
-      line.append(" by primary key");
-    }
-    if (path.isRestricted()) {
-      line.append(
-          table.columns().stream()
-              .filter(path.restrictedColumns()::contains)
-              .map(Column::name)
-              .collect(Collectors.joining(", ", " on (", ")")));
-    }
+    StringBuilder line =
+        new StringBuilder(describe(path, isCovering(candidate), candidate.ordered()));
     if (path.usesLookup()) {
       line.append(", join keys");
     } else if (choice != null && path.isRestricted()) {
@@ -424,6 +417,25 @@ public final class TableScanOperator extends LocalOperator {
       line.append(choice != null && locksWhileReading(choice) ? ", locks keys" : ", for update");
       line.append(
           wait.skipLocked() ? " skip locked" : wait.equals(LockWaitPolicy.NOWAIT) ? " nowait" : "");
+    }
+    return line.toString();
+  }
+
+  private String describe(KeyPath path, boolean covering, boolean ordered) {
+    StringBuilder line = new StringBuilder();
+    line.append(path.isPoints() ? "Get " : path.isRestricted() ? "Range scan " : "Full scan ");
+    line.append(table.name());
+    if (path.index() != null) {
+      line.append(covering ? " by covering index " : " by index ").append(path.index().name());
+    } else if (path.isRestricted() || ordered) {
+      line.append(" by primary key");
+    }
+    if (path.isRestricted()) {
+      line.append(
+          table.columns().stream()
+              .filter(path.restrictedColumns()::contains)
+              .map(Column::name)
+              .collect(Collectors.joining(", ", " on (", ")")));
     }
     return line.toString();
   }

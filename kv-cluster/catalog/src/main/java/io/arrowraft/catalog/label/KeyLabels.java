@@ -1,4 +1,4 @@
-package io.arrowraft.dashboard.label;
+package io.arrowraft.catalog.label;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.catalog.AsyncClient;

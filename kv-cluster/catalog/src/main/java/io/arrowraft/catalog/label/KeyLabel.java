@@ -1,4 +1,4 @@
-package io.arrowraft.dashboard.label;
+package io.arrowraft.catalog.label;
 
 /**
  * Describes a key or a key range.

@@ -1,4 +1,4 @@
-package io.arrowraft.dashboard.label;
+package io.arrowraft.catalog.label;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
