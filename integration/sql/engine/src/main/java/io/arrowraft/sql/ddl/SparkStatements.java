@@ -40,6 +40,9 @@ import org.apache.spark.sql.catalyst.expressions.CheckConstraint;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.optimizer.ComputeCurrentTime;
+import org.apache.spark.sql.catalyst.optimizer.ConstantFolding;
+import org.apache.spark.sql.catalyst.optimizer.ReplaceExpressions;
 import org.apache.spark.sql.catalyst.plans.logical.AddCheckConstraint;
 import org.apache.spark.sql.catalyst.plans.logical.AlterTableCommand;
 import org.apache.spark.sql.catalyst.plans.logical.ColumnDefinition;
@@ -297,7 +300,8 @@ final class SparkStatements {
                             : node));
     LogicalPlan plan = ConnectorRules.afterDdlAnalysis(analyzer.execute(prepared));
     analyzer.checkAnalysis(plan);
-    return plan;
+    // Spark's optimizer would reduce each default to a literal, which its conversion requires.
+    return ConstantFolding.apply(ComputeCurrentTime.apply(ReplaceExpressions.apply(plan)));
   }
 
   private SqlException unsupported() {

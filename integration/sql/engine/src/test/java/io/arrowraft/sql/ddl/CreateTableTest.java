@@ -67,6 +67,20 @@ class CreateTableTest {
   }
 
   @Test
+  void evaluatesTheDefaultExpressionsOfSparksDialectForEachRow() {
+    try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      spark.run(
+          "CREATE TABLE t (id INT, n BIGINT DEFAULT 1 + 1, at TIMESTAMP DEFAULT current_timestamp())",
+          "INSERT INTO t (id) VALUES (1)",
+          "ALTER TABLE t ADD COLUMN day DATE DEFAULT current_date()",
+          "INSERT INTO t (id) VALUES (2)");
+
+      assertThat(spark.rows("SELECT sum(n), count(DISTINCT at), count(day) FROM t"))
+          .containsExactly("4|2|2");
+    }
+  }
+
+  @Test
   void storesMySqlTypesAsSparkTypes() {
     sql.run(
         """
