@@ -3,10 +3,12 @@ package io.arrowraft.cli.replicate;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.sql.replicate.Promotion;
 import io.arrowraft.sql.replicate.ReplicationOptions;
+import io.arrowraft.sql.replicate.source.ReplicationException;
 import io.arrowraft.sql.replicate.state.ReplicaCatalog;
 import io.arrowraft.sql.replicate.state.ReplicaTable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,6 +37,12 @@ final class ReplicatePromoteCommand implements Callable<Integer> {
       description = "Promote the live tables as they are, without contacting the source.")
   private boolean force;
 
+  @Option(
+      names = "--accept-omissions",
+      description =
+          "Promote even if tables, keys, defaults, expressions or checks of the source are missing.")
+  private boolean acceptOmissions;
+
   @Mixin private SourceOptions source;
   @Spec private CommandSpec spec;
 
@@ -43,7 +51,12 @@ final class ReplicatePromoteCommand implements Callable<Integer> {
     ReplicationOptions options = source.replication(url);
     try (AsyncClient client = source.connect()) {
       if (!force) {
-        Promotion.awaitCurrent(client, options, TIMEOUT);
+        List<String> omissions = Promotion.awaitCurrent(client, options, TIMEOUT).omissions();
+        if (!omissions.isEmpty() && !acceptOmissions) {
+          throw new ReplicationException(
+              "Nothing was promoted, because the replica lacks parts of the source:%n  %s%nChange them in the source, or use --accept-omissions.",
+              String.join("\n  ", omissions));
+        }
       }
       ReplicaCatalog last = Promotion.promote(client, options);
       last.omissions().forEach(spec.commandLine().getOut()::println);

@@ -68,10 +68,19 @@ class MigrationIT {
         sysbench(mysql, "run");
       } while (!Commands.run(0, "replicate", "status", pd).contains("3 of 3 live"));
 
+      // The former source must receive neither its own rows nor those of another database.
+      sql(
+          arrowraft,
+          "ALTER DATABASE shop BINLOG = ON; CREATE DATABASE other; ALTER DATABASE other BINLOG = ON");
+      sql(
+          mysql,
+          "INSERT INTO orders (customer) VALUES (2); ALTER TABLE customers ADD INDEX ((lower(city)))");
       sql(mysql, "SET GLOBAL super_read_only = ON");
-      Commands.run(0, "replicate", "promote", url, pd);
+      assertThat(Commands.run(1, "replicate", "promote", url, pd))
+          .contains("Nothing was promoted", "lower");
+      Commands.run(0, "replicate", "promote", url, pd, "--accept-omissions");
       assertThat(replication.get(1, TimeUnit.MINUTES)).contains("promoted");
-      sql(arrowraft, manual("On Arrowraft"));
+      String[] start = sql(arrowraft, manual("On Arrowraft")).split("\t", -1);
       if (!charset.equals("utf8mb4")) {
         String dump =
             client(
@@ -80,12 +89,18 @@ class MigrationIT {
                 "",
                 "--single-transaction",
                 "--source-data=2",
+                "--set-gtid-purged=OFF",
                 "--databases",
                 "shop",
                 "--log-error=" + directory.resolve("warnings"));
         sql(mysql, "SET GLOBAL super_read_only = OFF;\n" + dump);
       }
-      sql(mysql, manual("On the former source").replace("4000", String.valueOf(arrowraft)));
+      sql(
+          mysql,
+          manual("On the former source")
+              .replace("4000", String.valueOf(arrowraft))
+              .replace("'FILE'", "'" + start[0] + "'")
+              .replace("POSITION", start[1]));
 
       sysbench(arrowraft, "run");
       sql(
@@ -93,13 +108,15 @@ class MigrationIT {
           """
           INSERT INTO customers (name, code, city, note) VALUES ('Zoë', 'z', 'Köln', 'café');
           INSERT INTO orders (customer, total, details, state) VALUES (last_insert_id(), 9.5, '{"gift": true}', 'paid');
+          CREATE TABLE other.t (id INT);
+          INSERT INTO other.t VALUES (1);
           DELETE FROM customers WHERE name = 'Ann';
           ALTER TABLE orders ADD coupon INT DEFAULT 7""");
 
-      String gtids = sql(arrowraft, "SELECT @@gtid_executed").strip();
-      assertThat(sql(mysql, "SELECT wait_for_executed_gtid_set('" + gtids + "', 60)"))
+      String[] end = sql(arrowraft, "SHOW BINARY LOG STATUS").split("\t", -1);
+      assertThat(sql(mysql, "SELECT source_pos_wait('%s', %s, 60) >= 0".formatted(end[0], end[1])))
           .as("%s", sql(mysql, "SHOW REPLICA STATUS"))
-          .isEqualTo("0\n");
+          .isEqualTo("1\n");
       sql(mysql, manual("To return to MySQL"));
       assertThat(sql(mysql, ROWS))
           .contains("Köln")

@@ -139,8 +139,8 @@ final class DefinitionReports {
     MySqlCreateTable exact = MySqlCreateTable.of(table);
     MySqlCreateTable portable =
         catalog.isLogged(table.namespace())
-            ? PortableTable.forSnapshot(
-                exact,
+            ? PortableTable.of(
+                table,
                 name ->
                     catalog.isLogged(name.namespace()) ? catalog.table(name).orElse(null) : null)
             : exact;

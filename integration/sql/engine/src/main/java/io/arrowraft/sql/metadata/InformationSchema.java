@@ -7,6 +7,7 @@ import io.arrowraft.sql.metadata.SystemRelation.Rows;
 import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -114,12 +115,28 @@ public final class InformationSchema {
                     ColumnDescription.of(relation.schema())));
     scope
         .tables()
-        .forEach(table -> columns(scope, rows, table.tableName(), ColumnDescription.of(table)));
+        .forEach(table -> columns(scope, rows, table.tableName(), columnsOf(scope, table)));
     scope
         .views()
         .forEach(
             (name, view) ->
                 columns(scope, rows, name, ColumnDescription.of(ViewText.columns(view))));
+  }
+
+  /**
+   * Dump tools omit the values of generated columns, so they must see those that a snapshot has.
+   */
+  private static List<ColumnDescription> columnsOf(CatalogScope scope, TableSchema table) {
+    List<ColumnDescription> columns = new ArrayList<>(ColumnDescription.of(table));
+    for (int i = 0; i < columns.size(); i++) {
+      if (columns.get(i).generatedAs().isPresent()) {
+        ColumnDescription portable = PortableTable.column(table, table.columns().get(i));
+        if (portable.generatedAs().isEmpty() && scope.catalog().isLogged(table.namespace())) {
+          columns.set(i, portable);
+        }
+      }
+    }
+    return columns;
   }
 
   private static void columns(

@@ -37,7 +37,8 @@ public final class PortableTable {
   private static final int CHAR_LENGTH_MAX = 255;
   private static final int VARCHAR_LENGTH_MAX = 16_383;
   private static final int VARBINARY_LENGTH_MAX = 65_532;
-  private static final int INTERVAL_LENGTH_MAX = 64;
+  private static final int TEXT_FORM_LENGTH_MAX = 64;
+  private static final int DECIMAL_SCALE_MAX = 30;
   private static final int KEY_BYTES_MAX = 3_072;
 
   private static final int TINY_PREFIX_MAX = 63;
@@ -49,28 +50,15 @@ public final class PortableTable {
   private PortableTable() {}
 
   /**
-   * Returns the definition for the statements of the binlog.
+   * Returns the definition for the statements of the binlog, and for snapshots.
    *
    * @param logged finds a table of a logged database, or returns null
    */
   public static MySqlCreateTable of(TableSchema table, Function<TableName, TableSchema> logged) {
-    return of(MySqlCreateTable.of(table), logged, false);
-  }
-
-  /** Dump tools omit the values of generated columns, so a snapshot needs all their expressions. */
-  static MySqlCreateTable forSnapshot(
-      MySqlCreateTable exact, Function<TableName, TableSchema> logged) {
-    return of(exact, logged, true);
-  }
-
-  private static MySqlCreateTable of(
-      MySqlCreateTable exact, Function<TableName, TableSchema> logged, boolean allGenerated) {
-    TableSchema table = exact.table();
+    MySqlCreateTable exact = MySqlCreateTable.of(table);
     return new MySqlCreateTable(
         table,
-        table.columns().stream()
-            .map(column -> column(table, column, exact.keys(), allGenerated))
-            .toList(),
+        table.columns().stream().map(column -> column(table, column, exact.keys())).toList(),
         exact.keys().stream().map(key -> key(table, key)).toList(),
         constraints(exact, name -> name.equals(table.tableName()) ? table : logged.apply(name)),
         collation(exact.collation()),
@@ -85,11 +73,10 @@ public final class PortableTable {
 
   /** Describes a variation of one of the table's columns. */
   public static ColumnDescription column(TableSchema table, Column column) {
-    return column(table, column, TableKey.of(table), false);
+    return column(table, column, TableKey.of(table));
   }
 
-  private static ColumnDescription column(
-      TableSchema table, Column column, List<TableKey> keys, boolean allGenerated) {
+  private static ColumnDescription column(TableSchema table, Column column, List<TableKey> keys) {
     ColumnDescription exact = ColumnDescription.of(table, column, keys);
     boolean ofMysql =
         column
@@ -111,7 +98,7 @@ public final class PortableTable {
         exact.key(),
         exact.constantDefault().filter(value -> hasMysqlType(column) && holdsDefault(column)),
         exact.defaultExpression().filter(sql -> ofMysql || sql.startsWith("CURRENT_TIMESTAMP")),
-        exact.generatedAs().filter(sql -> ofMysql || allGenerated),
+        exact.generatedAs().filter(sql -> ofMysql),
         counter.equals(Optional.of(exact.name())),
         exact.onUpdate(),
         shortened(exact.comment(), COLUMN_COMMENT_MAX));
@@ -138,9 +125,14 @@ public final class PortableTable {
     return ExpressionSql.mysqlText(expression, table.columns()).isPresent();
   }
 
-  /** Returns false for nested types, which become JSON, and intervals, which become strings. */
+  /**
+   * Returns false for nested types, which become JSON, and for intervals and decimals of a larger
+   * scale than MySQL's, which become strings.
+   */
   public static boolean hasMysqlType(Column column) {
-    return DeclaredType.of(column).sparkType().isPresent();
+    DeclaredType type = DeclaredType.of(column);
+    return type.sparkType().isPresent()
+        && !(type.name().equals("decimal") && type.scale() > DECIMAL_SCALE_MAX);
   }
 
   private static DeclaredType type(Column column) {
@@ -148,7 +140,7 @@ public final class PortableTable {
     if (!hasMysqlType(column)) {
       return column.type().isNested()
           ? DeclaredType.named("json")
-          : DeclaredType.named("varchar", INTERVAL_LENGTH_MAX);
+          : DeclaredType.named("varchar", TEXT_FORM_LENGTH_MAX);
     } else if (type.name().endsWith("char") && type.length() > CHAR_LENGTH_MAX) {
       return type.length() > VARCHAR_LENGTH_MAX
           ? DeclaredType.named("longtext")

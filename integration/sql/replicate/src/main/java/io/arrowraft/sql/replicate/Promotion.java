@@ -9,6 +9,7 @@ import io.arrowraft.sql.replicate.state.ReplicaTable;
 import io.arrowraft.sql.replicate.state.ReplicaTable.Phase;
 import io.arrowraft.sql.replicate.state.ReplicationState;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -19,9 +20,13 @@ public final class Promotion {
   private Promotion() {}
 
   /**
-   * Waits until all tables are live and have every transaction that the source has committed now.
+   * Waits until all tables that can be replicated are live, and have every transaction that the
+   * source has committed now.
+   *
+   * @return the records at that time
    */
-  public static void awaitCurrent(AsyncClient client, ReplicationOptions options, Duration timeout)
+  public static ReplicaCatalog awaitCurrent(
+      AsyncClient client, ReplicationOptions options, Duration timeout)
       throws InterruptedException {
     ReplicaCatalog catalog = read(client, options);
     SourcePosition end;
@@ -33,12 +38,13 @@ public final class Promotion {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       Set<String> missing = new TreeSet<>(catalog.tables().keySet());
-      missing.removeAll(ReplicaTable.in(Phase.LIVE, catalog.tables()).keySet());
+      Map<String, ReplicaTable> tables = catalog.tables();
+      missing.removeIf(name -> Set.of(Phase.LIVE, Phase.FAILED).contains(tables.get(name).phase()));
       // The tables are listed before the first update of the record.
       if (missing.isEmpty()
           && catalog.state().updatedMillis() > 0
           && catalog.state().position().contains(end)) {
-        return;
+        return catalog;
       } else if (System.nanoTime() - deadline > 0) {
         throw new ReplicationException(
             "The replica is incomplete after %d s: it is at %s, the source is at %s, and %d tables are not live %s. Ensure that `arrowraft replicate` is running, or use --force.",

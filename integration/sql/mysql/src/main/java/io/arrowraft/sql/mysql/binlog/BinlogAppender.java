@@ -89,7 +89,7 @@ final class BinlogAppender {
    */
   void row(Timestamp at, RowFormat format, int type, byte[] image) {
     if (!inTransaction) {
-      start(at);
+      start(at, false);
       write(events.query(format.schema().namespace(), "BEGIN", Events.SUPPRESS_USE));
       inTransaction = true;
     }
@@ -121,13 +121,13 @@ final class BinlogAppender {
   /** Adds DDL as a separate transaction. */
   void statement(Timestamp at, String database, String sql, int flags) {
     Event query = events.query(database, sql, flags);
-    start(at);
+    start(at, true);
     write(query);
   }
 
   /** Adds a GTID at which consumers fail. The reason is a clause without a final period. */
   void gap(Timestamp at, String reason) {
-    start(at);
+    start(at, false);
     write(new Event(Events.GAP, 0, Events.utf8(reason)));
     lastGap = "%s:%d: %s".formatted(source, transactions, reason);
     meters.gaps().increment();
@@ -139,7 +139,7 @@ final class BinlogAppender {
     deferred = true;
   }
 
-  private void start(Timestamp at) {
+  private void start(Timestamp at, boolean statement) {
     endTransaction();
     if (!deferred && at.isAfter(commit) && unpublishedBytes >= STORE_BYTES) {
       publish(at.previous(), transaction -> {});
@@ -149,7 +149,7 @@ final class BinlogAppender {
       rotate();
     }
     starts.add(new BinlogChunk.Start(at.value(), chunk.size()));
-    write(events.gtid(source, ++transactions, at));
+    write(events.gtid(source, ++transactions, at, statement));
   }
 
   /** Closes the current file if it has transactions and was created before a time. */

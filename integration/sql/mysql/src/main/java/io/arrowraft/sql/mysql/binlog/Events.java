@@ -144,9 +144,14 @@ final class Events {
     return event(PREVIOUS_GTIDS);
   }
 
-  /** Each transaction depends on its predecessor. Its length is not known in advance. */
-  Event gtid(UUID source, long number, Timestamp commit) {
-    out.begin().int1(0);
+  /**
+   * Each transaction depends on its predecessor. Its length is not known in advance.
+   *
+   * @param statement whether it is a statement. A replica lowers the isolation level for rows, and
+   *     fails if it then skips a statement
+   */
+  Event gtid(UUID source, long number, Timestamp commit, boolean statement) {
+    out.begin().int1(statement ? 1 : 0);
     uuid(source).integer(number, 8).int1(LOGICAL_CLOCK).integer(number - 1, 8).integer(number, 8);
     out.integer(TimeUnit.MILLISECONDS.toMicros(commit.physicalMillis()), 7)
         .lengthEncoded(0)

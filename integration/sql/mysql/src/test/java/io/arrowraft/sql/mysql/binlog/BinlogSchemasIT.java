@@ -5,6 +5,8 @@ import static io.arrowraft.sql.mysql.MysqlFixture.run;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.change.TableRecords.Change;
 import io.arrowraft.catalog.name.NameMatching;
+import io.arrowraft.sql.testing.ExternalProgram;
+import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -71,6 +73,12 @@ class BinlogSchemasIT {
       ALTER TABLE p RENAME INDEX u TO v
       ALTER TABLE p RENAME COLUMN id TO number
 
+      a decimal with a larger scale than MySQL's
+      SET arrowraft_dialect = 'spark'
+      CREATE TABLE t (id INT PRIMARY KEY, d DECIMAL(38,35))
+      INSERT INTO t VALUES (1, -123.00000000000000000000000000000000001), (2, 0.5)
+      SET arrowraft_dialect = 'mysql'
+
       more fractional digits in a table without a key
       CREATE TABLE t (n INT, d DATETIME)
       SET arrowraft_dialect = 'spark'
@@ -132,6 +140,48 @@ class BinlogSchemasIT {
   @MethodSource("scripts")
   void replicates(String title, String statements) throws Exception {
     run(db.sql, statements.split("\n"));
+    replica.assertEqualTo(db.sql);
+  }
+
+  @Test
+  void dumpHasTheValuesOfColumnsThatSparkGenerates() throws Exception {
+    run(
+        replica.sql,
+        "STOP REPLICA",
+        "RESET BINARY LOGS AND GTIDS",
+        "DROP DATABASE IF EXISTS " + name);
+    run(
+        db.sql,
+        "SET arrowraft_dialect = 'spark'",
+        "CREATE TABLE t (id INT PRIMARY KEY, n STRING, u STRING GENERATED ALWAYS AS (upper(n)), s STRING GENERATED ALWAYS AS (cast(id AS STRING)))",
+        "SET arrowraft_dialect = 'mysql'",
+        "INSERT INTO t (id, n) VALUES (1, 'straße')");
+    List<String> login =
+        List.of("--host=127.0.0.1", "--user=root", "--default-character-set=utf8mb4");
+    List<String> source =
+        List.of(
+            "--port=" + LoggedDatabase.port(),
+            "--single-transaction",
+            "--source-data=2",
+            "--log-error=target/dump-warnings",
+            "--databases",
+            name);
+    String dump =
+        new ExternalProgram(ReferenceServer.mysqlProgram("mysqldump"))
+            .run(Stream.concat(login.stream(), source.stream()).toList(), "")
+            .success();
+    new ExternalProgram(ReferenceServer.mysqlProgram("mysql"))
+        .run(
+            Stream.concat(
+                    login.stream(), Stream.of("--port=" + ReferenceServer.mysqlReplica().port()))
+                .toList(),
+            dump)
+        .success();
+    run(replica.sql, "START REPLICA");
+    run(
+        db.sql,
+        "ALTER TABLE t RENAME COLUMN n TO street",
+        "INSERT INTO t (id, street) VALUES (2, 'maß')");
     replica.assertEqualTo(db.sql);
   }
 

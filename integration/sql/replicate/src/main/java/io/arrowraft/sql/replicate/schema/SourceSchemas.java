@@ -115,6 +115,7 @@ public final class SourceSchemas implements AutoCloseable {
     CreateTable create = new CreateTable(text, mariaDb, inherited, widened, differences);
     TableName name = new TableName(address.database(), table);
     create.requireSupported(Token.quoteName(name.namespace()) + "." + Token.quoteName(table));
+    Set<String> omissions = new LinkedHashSet<>();
     DdlEffect effect;
     try {
       effect =
@@ -126,7 +127,8 @@ public final class SourceSchemas implements AutoCloseable {
       if (!lenient) {
         throw unsupported;
       }
-      effect = supportedPart(create, name, differences);
+      effect = supportedPart(create, name, omissions);
+      differences.addAll(omissions);
     }
     SourceTable result =
         withCharacterSets(
@@ -134,7 +136,8 @@ public final class SourceSchemas implements AutoCloseable {
             create.characterSet(),
             column -> create.characterSetOf(column.name()),
             create.hasHiddenColumns(),
-            create.inputsOfOmittedExpressions(effect.schema()));
+            create.inputsOfOmittedExpressions(effect.schema()),
+            List.copyOf(omissions));
     requireExactCascades(result, create.replacesCollation());
     differences.addAll(effect.warnings());
     if (result.schema().primaryKeyColumns().isEmpty() && result.schema().indexes().isEmpty()) {
@@ -147,7 +150,7 @@ public final class SourceSchemas implements AutoCloseable {
   }
 
   /** Starts with the types of the columns and the primary key, and adds one element at a time. */
-  private DdlEffect supportedPart(CreateTable create, TableName name, Set<String> differences) {
+  private DdlEffect supportedPart(CreateTable create, TableName name, Set<String> omissions) {
     List<Clause> elements = create.elements();
     SortedMap<Integer, String> chosen = new TreeMap<>();
     for (int i = 0; i < elements.size(); i++) {
@@ -174,7 +177,7 @@ public final class SourceSchemas implements AutoCloseable {
         if (element.has("FOREIGN") && element.has("CASCADE", "NULL")) {
           throw unsupported;
         }
-        differences.add(
+        omissions.add(
             (element.isColumn()
                     ? "Column %s has its values, but not its default, expression or check. %s"
                     : "%s is omitted. %s")
@@ -211,7 +214,8 @@ public final class SourceSchemas implements AutoCloseable {
                   before.characterSet(),
                   column -> before.characterSets().getOrDefault(column.id(), before.characterSet()),
                   false,
-                  before.hiddenInputs());
+                  before.hiddenInputs(),
+                  before.omissions());
           // Only the source's whole definition shows whether a collation was replaced.
           requireExactCascades(after, !before.cascades().containsAll(after.cascades()));
           return new Altered(after, rewrites);
@@ -253,7 +257,8 @@ public final class SourceSchemas implements AutoCloseable {
       String inherited,
       Function<Column, String> ofColumn,
       boolean hiddenColumns,
-      Set<Long> hiddenInputs) {
+      Set<Long> hiddenInputs,
+      List<String> omissions) {
     Map<Long, String> sets = new TreeMap<>();
     for (Column column : schema.columns()) {
       if (DeclaredType.of(column).sparkType().isEmpty()) {
@@ -263,7 +268,7 @@ public final class SourceSchemas implements AutoCloseable {
         decoder(sets.get(column.id()));
       }
     }
-    return new SourceTable(schema, inherited, sets, hiddenColumns, hiddenInputs);
+    return new SourceTable(schema, inherited, sets, hiddenColumns, hiddenInputs, omissions);
   }
 
   private synchronized DdlEffect effectOf(

@@ -26,6 +26,7 @@ import java.util.Set;
  * @param characterSets of the string columns, by column id
  * @param hiddenColumns whether the binlog has additional trailing columns for indexes
  * @param hiddenInputs the ids of the columns that the omitted expressions of generated columns use
+ * @param omissions describes the keys, defaults, expressions and checks that the schema lacks
  */
 public record SourceTable(
     @JsonSerialize(converter = SourceTable.Encoder.class)
@@ -34,7 +35,8 @@ public record SourceTable(
     String characterSet,
     Map<Long, String> characterSets,
     boolean hiddenColumns,
-    Set<Long> hiddenInputs) {
+    Set<Long> hiddenInputs,
+    List<String> omissions) {
   static final class Encoder extends StdConverter<TableSchema, byte[]> {
     @Override
     public byte[] convert(TableSchema schema) {
@@ -50,7 +52,8 @@ public record SourceTable(
   }
 
   public SourceTable with(TableSchema other) {
-    return new SourceTable(other, characterSet, characterSets, hiddenColumns, hiddenInputs);
+    return new SourceTable(
+        other, characterSet, characterSets, hiddenColumns, hiddenInputs, omissions);
   }
 
   /** Returns whether the source computes a generated column from a column. */

@@ -372,6 +372,7 @@ public final class ReplicaCatalog {
             omitted.add("Table %s is omitted. It was %s.".formatted(name, each.describe()));
             return;
           }
+          each.table().omissions().forEach(note -> omitted.add("Table " + name + ": " + note));
           for (ForeignKey key : each.table().schema().enforcedKeys()) {
             obstacle(key, each.table(), live)
                 .ifPresent(
