@@ -70,6 +70,7 @@ nav:
       - Variables and session locks: sql/sessions.md
       - Performance: sql/performance.md
       - Slow statements and lock waits: sql/monitoring.md
+      - EXPLAIN ANALYZE: sql/explain-analyze.md
       - Differences from MySQL: sql/mysql-differences.md
       - SQL shell: sql/shell.md
       - SQL from Python: sql/python.md

@@ -36,6 +36,7 @@ public final class BatchExecutor {
    * @param steps valid steps, of which only the last may buffer rows. It emits partial results
    *     whenever the budget's state memory is full
    * @param compiler allocates from {@code budget}
+   * @param probes null to measure nothing
    */
   public BatchExecutor(
       BatchReader source,
@@ -43,7 +44,8 @@ public final class BatchExecutor {
       List<PlanStep> steps,
       Function<BuildSide, JoinTable> tables,
       ExpressionCompiler compiler,
-      MemoryBudget budget) {
+      MemoryBudget budget,
+      StepProbes probes) {
     this.source = source;
     meter = compiler.meter();
     input = RowBatch.of(types, budget);
@@ -54,7 +56,7 @@ public final class BatchExecutor {
             output = batch;
           }
         };
-    operators = Pipeline.operators(types, steps, last, tables, compiler, budget);
+    operators = Pipeline.operators(types, steps, last, tables, compiler, budget, probes);
     draining = operators.size();
   }
 

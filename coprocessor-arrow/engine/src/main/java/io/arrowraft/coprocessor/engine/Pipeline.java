@@ -96,7 +96,8 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
             output,
             tables,
             compiler,
-            budget);
+            budget,
+            null);
     ScanOperator scan =
         new ScanOperator(
             plan.scan(),
@@ -110,6 +111,8 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
 
   /**
    * Creates the operators of steps, and returns them in execution order, followed by {@code last}.
+   *
+   * @param probes null to measure nothing
    */
   static List<PhysicalOperator> operators(
       List<DataType> input,
@@ -117,19 +120,22 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       PhysicalOperator last,
       Function<BuildSide, JoinTable> tables,
       ExpressionCompiler compiler,
-      MemoryBudget budget) {
+      MemoryBudget budget,
+      StepProbes probes) {
     List<List<DataType>> inputs = new ArrayList<>(List.of(input));
     steps.forEach(step -> inputs.add(step.columns(inputs.get(inputs.size() - 1))));
-    Deque<PhysicalOperator> operators = new ArrayDeque<>(List.of(last));
+    Deque<PhysicalOperator> operators = new ArrayDeque<>();
+    operators.add(probes == null ? last : probes.before(steps.size(), last));
     for (int i = steps.size() - 1; i >= 0; i--) {
-      operators.addFirst(
+      PhysicalOperator operator =
           operator(
               steps.subList(i, steps.size()),
               inputs.get(i),
               operators.getFirst(),
               tables,
               compiler,
-              budget));
+              budget);
+      operators.addFirst(probes == null ? operator : probes.before(i, operator));
     }
     return List.copyOf(operators);
   }

@@ -1,6 +1,7 @@
 package io.arrowraft.sql;
 
 import io.arrowraft.sql.StatementMeters.Kind;
+import io.arrowraft.sql.control.ExplainAnalyze;
 import io.arrowraft.sql.control.SessionCommands;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -77,6 +78,11 @@ public final class SqlSession implements AutoCloseable {
       if (ofMysql.isPresent()) {
         return ofMysql.get();
       }
+      Optional<ExplainAnalyze> analysis = parse(() -> commands.parseAnalysis(text, arguments));
+      if (analysis.isPresent()) {
+        runPlanned(text, analysis.get().statement(), analysis.get());
+        return analysis.get().result();
+      }
       Optional<SqlCommand> account = parse(() -> engine.accounts().parse(text));
       if (account.isPresent()) {
         // The text may contain a password.
@@ -97,8 +103,7 @@ public final class SqlSession implements AutoCloseable {
             () -> run(text::source, text.digest(), command.get(), kind));
       }
     }
-    return audit.run(
-        () -> StatementAudit.redact(text, false), false, () -> runPlanned(text, arguments));
+    return runPlanned(text, text, context -> engine.planned().execute(text, arguments, context));
   }
 
   /** Runs a prepared statement in the namespace that was current then, as MySQL does. */
@@ -124,10 +129,16 @@ public final class SqlSession implements AutoCloseable {
         .map(command -> execute(text.keyword(0) + " ...", command));
   }
 
-  private StatementResult runPlanned(SqlText text, List<SqlValue> arguments) {
+  /** Runs the query or DML {@code text}, which the client has sent as part of {@code sent}. */
+  private StatementResult runPlanned(SqlText sent, SqlText text, SqlCommand command) {
+    return audit.run(
+        () -> StatementAudit.redact(sent, false), false, () -> startPlanned(sent, text, command));
+  }
+
+  private StatementResult startPlanned(SqlText sent, SqlText text, SqlCommand command) {
     return start(
-            text::source,
-            text.digest(),
+            sent::source,
+            sent.digest(),
             text.needsTransaction(),
             text.isWrite() ? Kind.WRITE : Kind.QUERY,
             timeout())
@@ -139,7 +150,7 @@ public final class SqlSession implements AutoCloseable {
               if (writeRejection != null && text.isWrite()) {
                 throw SqlError.UNSUPPORTED.exception("%s", writeRejection);
               }
-              return engine.planned().execute(text, arguments, context);
+              return command.execute(context);
             },
             rowsMax(text));
   }

@@ -52,9 +52,10 @@ class SqlManualTest {
         String output =
             run(session.session(), example.group(1), shown != null && shown.startsWith("ERROR"));
         if (shown != null) {
-          actual
-              .append(text, copied, example.start(2))
-              .append(output.replace(session.namespace(), "shop"));
+          output = output.replace(session.namespace(), "shop");
+          boolean same =
+              shown.contains("time=") && withoutTimes(shown).equals(withoutTimes(output));
+          actual.append(text, copied, example.start(2)).append(same ? shown : output);
           copied = example.end(2);
         }
       }
@@ -65,6 +66,11 @@ class SqlManualTest {
     } else {
       assertThat(actual.toString()).isEqualTo(text);
     }
+  }
+
+  /** Removes what differs between two runs of {@code EXPLAIN ANALYZE}, with the table's padding. */
+  private static String withoutTimes(String plan) {
+    return plan.replaceAll("[\\d.]+ms|-{2,}| +(?=\\|\\n)", "");
   }
 
   private static String run(SqlSession session, String script, boolean expectsError) {

@@ -263,6 +263,16 @@ public final class PessimisticTransaction implements WritableTransaction {
     return inOrder(() -> statement(keys, KeyLocks.LockMode.LOCK, wait).thenApply(locked -> null));
   }
 
+  /** Returns the number of keys that this transaction has locked. No write may be in progress. */
+  public int lockedKeys() {
+    return locks.held().size();
+  }
+
+  /** Returns how often this transaction has sent a set of keys to be locked. */
+  public int lockRounds() {
+    return locks.statements();
+  }
+
   /** Returns whether this transaction has locked a key. No write may be in progress. */
   public boolean holds(Bytes key) {
     return locks.held().containsKey(key);

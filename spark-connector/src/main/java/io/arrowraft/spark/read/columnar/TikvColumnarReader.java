@@ -1,6 +1,7 @@
 package io.arrowraft.spark.read.columnar;
 
 import io.arrowraft.coprocessor.read.ReadBatch;
+import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.coprocessor.read.TableReader;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -78,6 +79,10 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
    */
   public List<FieldVector> vectors() {
     return wrapped;
+  }
+
+  public ReadStatistics statistics() {
+    return reader.statistics();
   }
 
   private void wrap(ReadBatch next) {

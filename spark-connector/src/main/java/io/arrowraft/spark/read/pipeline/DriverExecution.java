@@ -55,7 +55,7 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
     long rowsMax = pipeline.scans().get(0).pipelineInput().options().joinsRowsMax();
     Driver driver = new Driver(2.0 * rowsMax);
     try (PipelineExecution execution =
-        new PipelineExecution(new PipelineRun(driver, ansi), pipeline)) {
+        new PipelineExecution(new PipelineRun(driver, ansi, PipelineProfile.OFF), pipeline)) {
       Optional<PipelineInput> inStores = execution.inStores(rowsMax / 2.0);
       if (inStores.isPresent()) {
         return new DriverExecution(inStores, Optional.empty());

@@ -119,14 +119,16 @@ public final class PipelineEstimate {
    *
    * @param hostPlans describes a plan that the host runs
    */
-  public List<String> describe(Function<LogicalPlan, List<String>> hostPlans) {
-    return describe(root, hostPlans);
+  public List<String> describe(
+      Function<LogicalPlan, List<String>> hostPlans, PipelineProfile actual) {
+    return describe(root, hostPlans, actual);
   }
 
-  private List<String> describe(Pipeline pipeline, Function<LogicalPlan, List<String>> hostPlans) {
+  private List<String> describe(
+      Pipeline pipeline, Function<LogicalPlan, List<String>> hostPlans, PipelineProfile actual) {
     List<String> lines;
     if (pipeline.source() instanceof Pipeline.Scan scan) {
-      lines = List.of("Coprocessor scan " + scan.scan().description());
+      lines = List.of(actual.annotate(scan, "Coprocessor scan " + scan.scan().description()));
     } else if (pipeline.source() instanceof Pipeline.HostRows host) {
       lines = hostPlans.apply(host.plan());
     } else {
@@ -134,20 +136,26 @@ public final class PipelineEstimate {
           pipeline.source() instanceof Pipeline.Sorted sorted
               ? sorted.text()
               : ((Pipeline.Aggregated) pipeline.source()).text();
-      lines = below("Vectorized " + text, describe(pipeline.input().orElseThrow(), hostPlans));
+      lines =
+          below(
+              actual.annotate(pipeline.source(), "Vectorized " + text),
+              describe(pipeline.input().orElseThrow(), hostPlans, actual));
     }
-    String place = inStores.contains(pipeline) ? "Coprocessor " : "Vectorized ";
     for (Pipeline.Step step : pipeline.steps()) {
+      String place =
+          actual.ranInStores(step, inStores.contains(pipeline)) ? "Coprocessor " : "Vectorized ";
       if (step.build().isPresent()) {
         List<String> inputs = new ArrayList<>(lines);
-        inputs.addAll(describe(step.build().get().rows(), hostPlans));
+        inputs.addAll(describe(step.build().get().rows(), hostPlans, actual));
         lines =
             below(
-                String.format(
-                    Locale.ROOT, "%s%s, about %,.0f rows", place, step.text(), step.rows()),
+                actual.annotate(
+                    step,
+                    String.format(
+                        Locale.ROOT, "%s%s, about %,.0f rows", place, step.text(), step.rows())),
                 inputs);
       } else if (!step.text().isEmpty()) {
-        lines = below(place + step.text(), lines);
+        lines = below(actual.annotate(step, place + step.text()), lines);
       }
     }
     return lines;

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.read.pipeline;
 
 import io.arrowraft.coprocessor.engine.BatchExecutor;
+import io.arrowraft.coprocessor.engine.StepProbes;
 import io.arrowraft.coprocessor.engine.aggregate.FinalAggregation;
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
@@ -17,6 +18,7 @@ import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.read.ReadFailedException;
+import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.spark.error.ClusterFailures;
@@ -72,7 +74,8 @@ final class PipelineExecution implements AutoCloseable {
       List<DataType> types,
       List<PlanStep> steps,
       Map<BuildSide, JoinTable> tables,
-      int threads) {}
+      int threads,
+      StepProbes probes) {}
 
   PipelineExecution(PipelineRun run, Pipeline pipeline) {
     this.run = run;
@@ -93,13 +96,13 @@ final class PipelineExecution implements AutoCloseable {
       Pipeline.Build build = pipeline.build(step);
       if (run.filters.readsProbeFirst(build, run.filters.rowsBefore(pipeline, step, fraction))) {
         BufferedRows probe = new BufferedRows(pipeline.before(step).types(), memory);
-        drain(step, probe::append);
+        run.profile.run(pipeline.steps().get(step), () -> drain(step, probe::append));
         buffered = probe;
         first = step;
         run.publish(probe, build.probeFilters());
       }
       builds[step] = new BufferedRows(build.rows().types(), memory);
-      drain(build.rows(), builds[step]::append);
+      run.profile.run(pipeline.steps().get(step), () -> drain(build.rows(), builds[step]::append));
       run.publish(builds[step], build.filters());
     }
   }
@@ -168,14 +171,24 @@ final class PipelineExecution implements AutoCloseable {
     Pipeline part = pipeline.before(end);
     Optional<PipelineInput> pushed = inStores(part, Double.POSITIVE_INFINITY);
     if (pushed.isPresent()) {
-      return new Work(reader(pushed.get()), part.types(), List.of(), Map.of(), 1);
+      return new Work(
+          run.profile.timed(part.source(), reader(part, pushed.get())),
+          part.types(),
+          List.of(),
+          Map.of(),
+          1,
+          null);
     }
-    List<PlanStep> steps = part.steps().stream().skip(first).map(Pipeline.Step::operator).toList();
+    List<Pipeline.Step> remaining = part.steps().subList(first, end);
+    List<PlanStep> steps = remaining.stream().map(Pipeline.Step::operator).toList();
     Map<BuildSide, JoinTable> tables = new IdentityHashMap<>();
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i) instanceof PlanStep.HashJoin join) {
+        BufferedRows rows = builds[first + i];
         tables.put(
-            join.build(), new JoinTable(builds[first + i], join.build().keys(), memory, meter));
+            join.build(),
+            run.profile.time(
+                remaining.get(i), () -> new JoinTable(rows, join.build().keys(), memory, meter)));
       }
     }
     // The host's operators are confined to this thread, and sorted rows must keep their order.
@@ -187,15 +200,18 @@ final class PipelineExecution implements AutoCloseable {
     double rows = buffered == null ? run.filters.sourceRows(part) : buffered.count();
     int threads =
         serial ? 1 : (int) Math.max(1, Math.min(host.threads(), rows / ROWS_PER_THREAD_MIN));
-    return new Work(source(), pipeline.before(first).types(), steps, tables, threads);
+    BatchReader source =
+        buffered == null
+            ? run.profile.timed(part.source(), run.profile.time(part.source(), this::source))
+            : BatchReader.of(buffered, IntUnaryOperator.identity());
+    StepProbes probes = run.profile.probes(buffered == null ? part.source() : null, remaining);
+    return new Work(source, pipeline.before(first).types(), steps, tables, threads, probes);
   }
 
   private BatchReader source() {
     Pipeline.Source source = pipeline.source();
-    if (buffered != null) {
-      return BatchReader.of(buffered, IntUnaryOperator.identity());
-    } else if (source instanceof Pipeline.Scan scan) {
-      return reader(run.start(scan.scan(), scan.scan().pipelineInput()));
+    if (source instanceof Pipeline.Scan scan) {
+      return reader(pipeline.before(0), run.start(scan.scan(), scan.scan().pipelineInput()));
     } else if (source instanceof Pipeline.HostRows plan) {
       PipelineHost.Rows rows = host.open(plan.plan());
       cleanups.add(rows::close);
@@ -222,9 +238,12 @@ final class PipelineExecution implements AutoCloseable {
     return BatchReader.of(rows, IntUnaryOperator.identity());
   }
 
-  private BatchReader reader(PipelineInput input) {
+  /** Opens a request that contains the scan and the steps of {@code pushed}. */
+  private BatchReader reader(Pipeline pushed, PipelineInput input) {
     MemoryBudget inFlight = budget(false);
-    ScanReader reader = new ScanReader(input.open(), host, inFlight);
+    TableReader scan = input.open();
+    ScanReader reader = new ScanReader(scan, host, inFlight);
+    cleanups.add(() -> run.profile.afterScan(pushed, scan::statistics));
     cleanups.add(reader::close);
     return reader;
   }
@@ -238,6 +257,7 @@ final class PipelineExecution implements AutoCloseable {
   /** Runs the steps before {@code end}. The sink is called by one thread at a time. */
   private void drain(int end, Consumer<RowBatch> sink) {
     Work work = open(end);
+    Consumer<RowBatch> timed = run.profile.timed(sink);
     Workers.run(
         host.executor(),
         work.threads(),
@@ -247,7 +267,7 @@ final class PipelineExecution implements AutoCloseable {
             BatchExecutor executor = executor(work, own, meter(stopped));
             for (RowBatch batch = executor.next(); batch != null; batch = executor.next()) {
               synchronized (work) {
-                sink.accept(batch);
+                timed.accept(batch);
               }
             }
           } finally {
@@ -315,7 +335,8 @@ final class PipelineExecution implements AutoCloseable {
         work.steps(),
         work.tables()::get,
         new ExpressionCompiler(run.ansi, budget, own),
-        budget);
+        budget,
+        work.probes());
   }
 
   private WorkMeter meter(BooleanSupplier stopped) {

@@ -29,6 +29,7 @@ public final class PipelineRun {
 
   final PipelineHost host;
   final boolean ansi;
+  final PipelineProfile profile;
   final KeyFilters filters = new KeyFilters();
   private final Map<TikvScan, Map<Integer, JoinKeys>> keys = new IdentityHashMap<>();
   private final Set<TikvScan> started = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -38,7 +39,8 @@ public final class PipelineRun {
    *
    * @param ansi the mode in which the expressions were translated
    */
-  public PipelineRun(PipelineHost host, boolean ansi) {
+  public PipelineRun(PipelineHost host, boolean ansi, PipelineProfile profile) {
+    this.profile = profile;
     this.host = host;
     this.ansi = ansi;
   }

@@ -124,7 +124,7 @@ public final class PipelineScan implements Batch, SupportsReportStatistics {
   @Override
   public String description() {
     return "tikv pushed join"
-        + estimate.describe(plan -> List.of()).stream()
+        + estimate.describe(plan -> List.of(), PipelineProfile.OFF).stream()
             .map(line -> "\n          " + line)
             .collect(Collectors.joining());
   }

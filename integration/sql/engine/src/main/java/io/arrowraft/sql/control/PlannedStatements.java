@@ -38,6 +38,10 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
       }
       return external.get();
     }
+    return execute(bound, context);
+  }
+
+  StatementResult execute(BoundStatement bound, StatementContext context) {
     if (bound.plan() instanceof QueryPlan query) {
       return start(query, bound, context);
     } else if (bound.plan() instanceof SessionQuery query) {
@@ -100,8 +104,7 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
   }
 
   /** Returns the lines of {@code EXPLAIN}. */
-  List<String> explain(SqlText text, List<SqlValue> arguments, StatementContext context) {
-    BoundStatement bound = planner.plan(text, arguments, context);
+  List<String> explain(BoundStatement bound, StatementContext context) {
     PlannedStatement plan =
         bound.plan() instanceof SessionQuery outer ? outer.rows() : bound.plan();
     return plan instanceof QueryPlan query

@@ -5,28 +5,24 @@ import io.arrowraft.catalog.name.Namespaces;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.InformationSchema;
-import io.arrowraft.sql.metadata.TextResults;
-import io.arrowraft.sql.result.QueryResult;
-import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SessionRegistry;
 import io.arrowraft.sql.session.SqlCommand;
-import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
 import io.arrowraft.sql.text.TokenCursor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Parses the statements that act on one session, or on the server's other sessions. */
 public final class SessionCommands {
+  private static final Set<String> EXPLAIN = Set.of("EXPLAIN", "DESCRIBE", "DESC");
   private static final Set<String> EXPLAINABLE =
       Set.of(
           "SELECT", "WITH", "(", "VALUES", "TABLE", "FROM", "INSERT", "REPLACE", "UPDATE", "DELETE",
@@ -56,7 +52,7 @@ public final class SessionCommands {
       case "USE" -> Optional.of(parseUse(tokens));
       case "KILL" -> Optional.of(parseKill(tokens));
       case "SHOW" -> new ConditionListings(session).parse(tokens);
-      case "EXPLAIN", "DESCRIBE", "DESC" -> parseExplain(text, tokens, arguments);
+      case "EXPLAIN", "DESCRIBE", "DESC" -> parseExplain(text, arguments);
       case "ALTER" -> BinlogCommands.alter(tokens);
       case "UNLOCK" -> Optional.of(new LockCommands(tokens, session).unlock());
       default -> text.dialect() == Dialect.MYSQL ? parseMysqlOnly(text, tokens) : Optional.empty();
@@ -140,9 +136,30 @@ public final class SessionCommands {
     };
   }
 
-  private Optional<SqlCommand> parseExplain(
-      SqlText text, TokenCursor tokens, List<SqlValue> arguments) {
-    boolean analyze = tokens.acceptAny("ANALYZE", "EXTENDED", "FORMATTED").equals("ANALYZE");
+  private Optional<SqlCommand> parseExplain(SqlText text, List<SqlValue> arguments) {
+    return explained(text)
+        .map(
+            statement ->
+                context ->
+                    ExplainAnalyze.table(
+                        planned.explain(
+                            planned.planner().plan(statement, arguments, context), context)));
+  }
+
+  /**
+   * Returns {@code EXPLAIN ANALYZE}, which the caller must run as the statement that it contains.
+   */
+  public Optional<ExplainAnalyze> parseAnalysis(SqlText text, List<SqlValue> arguments) {
+    return text.token(1).is("ANALYZE") && EXPLAIN.contains(text.keyword(0))
+        ? explained(text)
+            .map(statement -> new ExplainAnalyze(statement, arguments, session, planned))
+        : Optional.empty();
+  }
+
+  private static Optional<SqlText> explained(SqlText text) {
+    TokenCursor tokens = text.cursor();
+    tokens.next();
+    tokens.acceptAny("ANALYZE", "EXTENDED", "FORMATTED");
     if (tokens.accept("FORMAT", "=")) {
       tokens.expectAny("TREE", "TRADITIONAL");
     }
@@ -151,31 +168,6 @@ public final class SessionCommands {
         || (tokens.at("TABLE") && !text.token(0).is("EXPLAIN"))) {
       return Optional.empty();
     }
-    SqlText statement = text.from(tokens.position());
-    if (analyze && statement.needsTransaction()) {
-      throw SqlError.UNSUPPORTED.exception(
-          "EXPLAIN ANALYZE runs the statement, so it accepts neither DML nor locking reads. Use EXPLAIN.");
-    }
-    return Optional.of(
-        context -> {
-          List<String> lines = new ArrayList<>(planned.explain(statement, arguments, context));
-          if (analyze) {
-            lines.add(measure(statement, arguments, context));
-          }
-          return TextResults.of(
-              List.of("plan"), lines.stream().map(line -> List.of(line)).toList());
-        });
-  }
-
-  private String measure(SqlText query, List<SqlValue> arguments, StatementContext context) {
-    long start = System.nanoTime();
-    long count = 0;
-    try (RowStream rows = ((QueryResult) planned.execute(query, arguments, context)).rows()) {
-      while (rows.next() != null) {
-        count++;
-      }
-    }
-    return String.format(
-        Locale.ROOT, "Actual: rows=%d, time=%.1f ms", count, (System.nanoTime() - start) / 1e6);
+    return Optional.of(text.from(tokens.position()));
   }
 }

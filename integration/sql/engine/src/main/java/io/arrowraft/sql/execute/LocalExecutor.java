@@ -94,8 +94,9 @@ public final class LocalExecutor {
    */
   public RowStream execute(
       LogicalPlan plan, ExternalLeaves leaves, Object[] parameters, StatementContext context) {
-    SQLConf conf = settings(context);
-    return new Execution(compile(plan, conf, leaves), conf, null, parameters, context).start();
+    Pool pool = context.profile() == null ? null : privatePool(plan, context);
+    SQLConf conf = pool == null ? settings(context) : pool.conf;
+    return new Execution(borrow(plan, leaves, pool, conf), conf, pool, parameters, context).start();
   }
 
   /** Returns why this executor cannot run a plan, or empty if it can. */
@@ -141,7 +142,8 @@ public final class LocalExecutor {
   public List<String> explain(
       LogicalPlan plan, ExternalLeaves leaves, Object[] parameters, StatementContext context) {
     SQLConf conf = settings(context);
-    return explain(compile(plan, conf, leaves), conf, parameters, context);
+    Pool pool = context.profile() == null ? null : privatePool(plan, context);
+    return explain(borrow(plan, leaves, pool, conf), conf, parameters, context);
   }
 
   private static List<String> explain(
@@ -155,7 +157,15 @@ public final class LocalExecutor {
   }
 
   private Pool pool(QueryPlan plan, StatementContext context) {
-    return pools.get(plan, absent -> new Pool(settings(context)));
+    return context.profile() == null
+        ? pools.get(plan, absent -> new Pool(settings(context)))
+        : privatePool(plan, context);
+  }
+
+  /** A measured statement keeps its trees, and describes them after it has run. */
+  private static Pool privatePool(Object plan, StatementContext context) {
+    return (Pool)
+        context.profile().trees().computeIfAbsent(plan, absent -> new Pool(settings(context)));
   }
 
   /** The time zone is part of the key of a cached plan, so all its executions have the same. */
@@ -164,8 +174,12 @@ public final class LocalExecutor {
   }
 
   private OperatorTree borrow(QueryPlan plan, Pool pool) {
-    OperatorTree tree = pool.idle.poll();
-    return tree != null ? tree : compile(plan.optimized(), pool.conf, null);
+    return borrow(plan.optimized(), null, pool, pool.conf);
+  }
+
+  private OperatorTree borrow(LogicalPlan plan, ExternalLeaves leaves, Pool pool, SQLConf conf) {
+    OperatorTree tree = pool == null ? null : pool.idle.poll();
+    return tree != null ? tree : compile(plan, conf, leaves);
   }
 
   private OperatorTree compile(LogicalPlan optimized, SQLConf conf, ExternalLeaves leaves) {

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.execute;
 
+import io.arrowraft.coprocessor.engine.QueryProfile;
 import io.arrowraft.sql.execute.runtime.LocalCursor;
 import io.arrowraft.sql.execute.runtime.LocalOperator;
 import io.arrowraft.sql.execute.runtime.QueryRun;
@@ -20,7 +21,13 @@ record OperatorTree(
   }
 
   LocalCursor open() {
-    return locks == null ? root.open() : locks.read(root);
+    if (locks == null) {
+      return root.open();
+    }
+    QueryProfile profile = run.profile();
+    return profile == null
+        ? locks.read(root)
+        : profile.time(profile.of(locks), () -> locks.read(root));
   }
 
   double estimateRowsRead() {
@@ -36,14 +43,22 @@ record OperatorTree(
     for (LocalOperator subquery : subqueries) {
       lines.addAll(below("Subquery", lines(subquery)));
     }
+    if (locks != null
+        && run.profile() != null
+        && run.profile().of(locks).get(QueryRun.ROUND_TRIPS) > 0) {
+      return below(run.profile().of(locks).annotate("Lock rows"), lines);
+    }
     return lines;
   }
 
   /** Describes the inputs first, because their access paths decide whether a sort is needed. */
-  private static List<String> lines(LocalOperator operator) {
+  private List<String> lines(LocalOperator operator) {
     List<String> inputs = new ArrayList<>();
     operator.inputs().forEach(input -> inputs.addAll(lines(input)));
-    return below(operator.describe(), inputs);
+    String heading = operator.describe();
+    // A heading of several lines is a plan of its own, which is already annotated.
+    boolean measured = run.profile() != null && heading != null && !heading.contains("\n");
+    return below(measured ? run.profile().of(operator).annotate(heading) : heading, inputs);
   }
 
   private static List<String> below(String heading, List<String> lines) {

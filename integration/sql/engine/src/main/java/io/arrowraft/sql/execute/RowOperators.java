@@ -47,7 +47,7 @@ final class RowOperators {
       Supplier<LocalCursor> opener) {
     return new LocalOperator(run, output, inputs) {
       @Override
-      public LocalCursor open() {
+      protected LocalCursor start() {
         return opener.get();
       }
 
@@ -259,7 +259,7 @@ final class RowOperators {
     long count = plan.numElements().min(scala.math.BigInt.apply(Long.MAX_VALUE)).longValue();
     return new LocalOperator(run, Trees.list(plan.output()), List.of()) {
       @Override
-      public LocalCursor open() {
+      protected LocalCursor start() {
         long[] position = {0};
         return () -> {
           if (position[0] == count) {

@@ -55,7 +55,7 @@ final class SortOperator extends LocalOperator {
   }
 
   @Override
-  public LocalCursor open() {
+  protected LocalCursor start() {
     memory.clear();
     LocalCursor rows = input.open();
     if (order.status().isSatisfied() || keys.length == 0) {

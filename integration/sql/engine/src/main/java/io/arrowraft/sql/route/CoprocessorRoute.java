@@ -8,6 +8,7 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.cluster.UncommittedRows;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.read.pipeline.PipelineProfile;
 import io.arrowraft.spark.read.pipeline.PipelineRun;
 import io.arrowraft.spark.read.pipeline.PipelineScan;
 import io.arrowraft.sql.config.SqlSettings;
@@ -19,6 +20,7 @@ import io.arrowraft.sql.result.ArrowBatches;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.session.StatementProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +112,7 @@ final class CoprocessorRoute implements AutoCloseable {
     private final PushedPlan pushed;
     private final TransactionWrites writes;
     private final AnalyticalRun run;
+    private final PipelineProfile profile;
     private final PipelineRun pipelines;
     private final List<ScanRows> scans = new ArrayList<>();
     private RowStream rows;
@@ -125,11 +128,14 @@ final class CoprocessorRoute implements AutoCloseable {
       this.pushed = pushed;
       this.writes = writes;
       this.run = run;
+      StatementProfile measured = run.context().profile();
+      this.profile = new PipelineProfile(measured == null ? null : measured.operators());
       this.pipelines =
           new PipelineRun(
               new PipelineRows.Host(
                   run.context(), regions * PREFETCH_BATCHES, threads, workers, this::execute),
-              conf.ansiEnabled());
+              conf.ansiEnabled(),
+              profile);
     }
 
     private RowStream execute(LogicalPlan plan) {
@@ -212,7 +218,7 @@ final class CoprocessorRoute implements AutoCloseable {
     @Override
     public String describe(LogicalPlan node) {
       return PipelineScan.of(node)
-          .map(scan -> String.join("\n", scan.estimate().describe(this::explain)))
+          .map(scan -> String.join("\n", scan.estimate().describe(this::explain, profile)))
           .orElseGet(
               () -> "Coprocessor scan " + ((DataSourceV2ScanRelation) node).scan().description());
     }

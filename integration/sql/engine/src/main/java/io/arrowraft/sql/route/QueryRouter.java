@@ -49,6 +49,9 @@ public final class QueryRouter implements AutoCloseable {
   public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
     RouteSelector.Choice choice = selector.choose(plan, parameters, context);
     onStart(choice.route(), plan, context);
+    if (context.profile() != null) {
+      keep(choice, plan, parameters, context);
+    }
     Supplier<RowStream> start =
         () ->
             switch (choice.route()) {
@@ -67,12 +70,26 @@ public final class QueryRouter implements AutoCloseable {
         start,
         () -> {
           onStart(fallback, plan, context);
+          if (context.profile() != null) {
+            String reason = "reached the memory limit on the route " + choice.route().label();
+            keep(
+                new RouteSelector.Choice(fallback, () -> reason, false, null),
+                plan,
+                parameters,
+                context);
+          }
           if (fallback == Route.LOCAL) {
             return local.execute(plan, parameters, context);
           }
           meters.onFallback();
           return spark.execute(plan, parameters, context);
         });
+  }
+
+  /** Makes {@link #explain} describe this execution of a measured statement. */
+  private void keep(
+      RouteSelector.Choice choice, QueryPlan plan, Object[] parameters, StatementContext context) {
+    context.profile().routes().put(plan, () -> lines(choice, plan, parameters, context));
   }
 
   /** The local executor reports each of its scans itself, with narrower ranges. */
@@ -98,18 +115,29 @@ public final class QueryRouter implements AutoCloseable {
 
   /** Returns the lines of {@code EXPLAIN}: the route and its reason, then the operators. */
   public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
+    if (context.profile() != null) {
+      return context.profile().routes().getOrDefault(plan, List::of).get();
+    }
     local.sizes().discardCounts();
     RouteSelector.Choice choice = selector.choose(plan, parameters, context);
     if (choice.prepared() != null) {
       choice.prepared().close();
     }
+    return lines(choice, plan, parameters, context);
+  }
+
+  private List<String> lines(
+      RouteSelector.Choice choice, QueryPlan plan, Object[] parameters, StatementContext context) {
     List<String> lines = new ArrayList<>();
     lines.add("Route: " + choice.route().label() + " (" + choice.reason().get() + ")");
     lines.addAll(
         switch (choice.route()) {
           case LOCAL -> local.explain(plan, parameters, context);
           case COPROCESSOR -> choice.pushed().explain();
-          case SPARK -> spark.explain(plan, parameters, context);
+          case SPARK ->
+              context.profile() == null
+                  ? spark.explain(plan, parameters, context)
+                  : spark.explainExecuted(plan, context);
         });
     return lines;
   }

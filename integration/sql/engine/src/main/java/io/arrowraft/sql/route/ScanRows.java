@@ -1,8 +1,11 @@
 package io.arrowraft.sql.route;
 
+import io.arrowraft.coprocessor.engine.QueryProfile.Actuals;
 import io.arrowraft.spark.read.TikvScan;
 import io.arrowraft.spark.read.columnar.TikvColumnarReader;
+import io.arrowraft.spark.read.pipeline.PipelineProfile;
 import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.session.StatementProfile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
@@ -35,10 +38,15 @@ final class ScanRows implements RowStream {
   private long reservedBytes;
   private long batches;
 
+  /** Null unless the scan is measured. */
+  private final Actuals actuals;
+
   /**
    * @param batchesInFlight how many batches the stores may have sent ahead
    */
   ScanRows(Scan scan, AnalyticalRun run, int batchesInFlight) {
+    StatementProfile profile = run.context().profile();
+    this.actuals = profile == null ? null : profile.operators().current();
     this.scan = scan;
     this.run = run;
     this.batchesInFlight = batchesInFlight;
@@ -121,6 +129,9 @@ final class ScanRows implements RowStream {
     batch = null;
     run.context().release(reservedBytes);
     reservedBytes = 0;
+    if (actuals != null && open instanceof TikvColumnarReader columns) {
+      PipelineProfile.record(actuals, columns.statistics());
+    }
     try {
       if (open != null) {
         open.close();

@@ -19,6 +19,7 @@ import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.route.spark.SparkActuals;
 import io.arrowraft.sql.route.spark.SparkApplication;
 import io.arrowraft.sql.route.spark.SparkJob;
 import io.arrowraft.sql.session.EngineContext;
@@ -103,7 +104,23 @@ final class SparkRoute implements AutoCloseable {
   RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
     Limited bound = bind(plan, parameters, context);
     SparkSession session = session(context, bound.hasLargeValues());
-    return start(session, context, () -> query(session, bound.plan())).rows();
+    return start(
+            session,
+            context,
+            () -> {
+              QueryExecution execution = query(session, bound.plan());
+              if (context.profile() != null) {
+                context.profile().trees().put(plan.analyzed(), execution);
+              }
+              return execution;
+            })
+        .rows();
+  }
+
+  /** Returns the lines of the plan that a measured statement has run. */
+  List<String> explainExecuted(QueryPlan plan, StatementContext context) {
+    QueryExecution execution = (QueryExecution) context.profile().trees().get(plan.analyzed());
+    return execution.sparkSession().withActive(() -> SparkActuals.lines(execution.executedPlan()));
   }
 
   /** Returns the lines of Spark's physical plan. */

@@ -54,6 +54,7 @@ public final class RunningStatement implements StatementContext {
   private boolean detached;
   private boolean optimistic;
   private QueryTag query;
+  private StatementProfile profile;
 
   private volatile SqlException cancellation;
   private volatile Thread waiter;
@@ -172,6 +173,22 @@ public final class RunningStatement implements StatementContext {
   @Override
   public StatementTrace trace() {
     return trace;
+  }
+
+  @Override
+  public StatementProfile profile() {
+    return profile;
+  }
+
+  /** Measures the operators of this attempt. */
+  public StatementProfile startProfile() {
+    profile = new StatementProfile();
+    return profile;
+  }
+
+  /** Returns the cluster's transaction, or null if the session has none. */
+  public PessimisticTransaction startedTransaction() {
+    return session.transaction().started();
   }
 
   @Override

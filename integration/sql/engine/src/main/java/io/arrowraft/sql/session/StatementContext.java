@@ -39,6 +39,9 @@ public interface StatementContext {
   /** Returns what the statistics and the slow query log record about the statement. */
   StatementTrace trace();
 
+  /** Returns null unless the statement runs under {@code EXPLAIN ANALYZE}. */
+  StatementProfile profile();
+
   /** Returns the filter through which the session passes the statement's error. */
   ErrorRedaction redaction();
 

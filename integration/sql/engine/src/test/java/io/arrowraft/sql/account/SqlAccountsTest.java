@@ -109,6 +109,17 @@ class SqlAccountsTest {
   }
 
   @Test
+  void explainAnalyzeRequiresThePrivilegesOfItsStatement() {
+    createTable("other");
+    root.run("CREATE USER ann", "GRANT SELECT ON other TO ann");
+    try (TestSession ann = sessionOf(accounts.authenticate("ann", "", LOCAL))) {
+      ann.run("USE " + namespace);
+      assertThat(ann.rows("EXPLAIN ANALYZE SELECT * FROM other")).isNotEmpty();
+      ann.fails(SqlError.TABLE_ACCESS_DENIED, "EXPLAIN ANALYZE DELETE FROM other");
+    }
+  }
+
+  @Test
   void grantsApplyByClusterNamespaceAndTableToExistingLogins() {
     createTable("Orders");
     root.run("CREATE USER 'ann'@'%' IDENTIFIED WITH caching_sha2_password BY 'pw'");

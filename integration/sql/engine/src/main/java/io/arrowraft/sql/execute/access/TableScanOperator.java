@@ -84,6 +84,9 @@ public final class TableScanOperator extends LocalOperator {
   /** The choice of this execution's estimate, until the scan is opened; otherwise null. */
   private Choice estimated;
 
+  /** The choice of the last execution, if it was measured; otherwise null. */
+  private Choice measured;
+
   /**
    * @param onlyScan whether the query reads nothing else, so that the scan may lock complete
    *     primary keys in the request that reads them, or read one key without a timestamp
@@ -134,9 +137,10 @@ public final class TableScanOperator extends LocalOperator {
   }
 
   @Override
-  public LocalCursor open() {
+  protected LocalCursor start() {
     Choice choice = estimated == null ? choose() : estimated;
     estimated = null;
+    measured = run.profile() == null ? null : choice;
     KeyPath path = choice.candidate().path();
     run.context().trace().onAccess(choice.candidate().summary());
     boolean ordered = choice.candidate().ordered();
@@ -394,7 +398,7 @@ public final class TableScanOperator extends LocalOperator {
 
   @Override
   public String describe() {
-    Choice choice = hasDeferredKeys() ? null : choose();
+    Choice choice = measured != null ? measured : hasDeferredKeys() ? null : choose();
     Candidate candidate = choice == null ? candidates.get(0) : choice.candidate();
     KeyPath path = candidate.path();
     if (hints.order() != null) {

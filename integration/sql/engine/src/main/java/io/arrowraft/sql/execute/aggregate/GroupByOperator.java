@@ -114,7 +114,7 @@ public final class GroupByOperator extends LocalOperator {
   }
 
   @Override
-  public LocalCursor open() {
+  protected LocalCursor start() {
     memory.clear();
     LocalCursor rows = input.open();
     if (streams) {

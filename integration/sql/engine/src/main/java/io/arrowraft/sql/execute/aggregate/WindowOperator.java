@@ -64,7 +64,7 @@ public final class WindowOperator extends LocalOperator {
   }
 
   @Override
-  public LocalCursor open() {
+  protected LocalCursor start() {
     LocalCursor rows = input.open();
     LocalRow[] ahead = {rows.next()};
     return LocalCursor.concat(

@@ -89,7 +89,7 @@ public final class JoinOperator extends LocalOperator {
   }
 
   @Override
-  public LocalCursor open() {
+  protected LocalCursor start() {
     rowMemory.clear();
     matchMemory.clear();
     LocalCursor outerRows = outer.open();

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.execute.runtime;
 
+import io.arrowraft.coprocessor.engine.QueryProfile;
+import io.arrowraft.coprocessor.engine.QueryProfile.Actuals;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 
@@ -8,6 +10,9 @@ public abstract class LocalOperator {
   protected final QueryRun run;
   private final List<Attribute> output;
   private final List<LocalOperator> inputs;
+
+  /** Counted only in a tree that is measured. */
+  private long opened;
 
   protected LocalOperator(QueryRun run, List<Attribute> output, List<LocalOperator> inputs) {
     this.run = run;
@@ -28,7 +33,25 @@ public abstract class LocalOperator {
    * Starts to produce rows, and invalidates the cursor of the previous call. An operator that
    * preserves the order of an input opens that input before it returns.
    */
-  public abstract LocalCursor open();
+  public final LocalCursor open() {
+    QueryProfile profile = run.profile();
+    if (profile == null) {
+      return start();
+    }
+    Actuals actuals = profile.of(this).add(QueryProfile.ROWS, 0);
+    if (++opened > 1) {
+      actuals.add("loops", opened == 2 ? 2 : 1);
+    }
+    LocalCursor rows = profile.time(actuals, this::start);
+    return () -> {
+      LocalRow row = profile.time(actuals, rows::next);
+      actuals.add(QueryProfile.ROWS, row == null ? 0 : 1);
+      return row;
+    };
+  }
+
+  /** Implements {@link #open}. */
+  protected abstract LocalCursor start();
 
   /** Returns the operator's line in {@code EXPLAIN}. */
   public abstract String describe();

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.execute.runtime;
 
+import io.arrowraft.coprocessor.engine.QueryProfile;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.spark.shared.catalyst.Trees;
@@ -22,6 +23,8 @@ import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 
 /** The state that all operators of a tree share during one execution. */
 public final class QueryRun {
+  public static final String ROUND_TRIPS = "round_trips";
+
   /** Memory is reserved in steps, because the server's pool is shared between threads. */
   private static final long RESERVATION_STEP_BYTES = 16 << 10;
 
@@ -35,6 +38,7 @@ public final class QueryRun {
 
   private final Map<Long, Object> outerValues = new HashMap<>();
   private StatementContext context;
+  private QueryProfile profile;
   private Object[] parameters;
   private boolean readsLatest;
   private TransactionalReader reader;
@@ -80,6 +84,7 @@ public final class QueryRun {
   public void begin(Object[] arguments, StatementContext statement, boolean latest) {
     parameters = arguments;
     context = statement;
+    profile = statement.profile() == null ? null : statement.profile().operators();
     readsLatest = latest;
     rowsRead = 0;
     roundTrips = 0;
@@ -143,6 +148,11 @@ public final class QueryRun {
     return context;
   }
 
+  /** Returns null unless the operators are measured. */
+  public QueryProfile profile() {
+    return profile;
+  }
+
   /** Returns the budget of this execution's expressions. Most executions never need one. */
   ValueBudget values() {
     if (values == null) {
@@ -187,6 +197,9 @@ public final class QueryRun {
   /** Waits for requests to the stores, and counts them as one round trip. */
   public <T> T fetch(CompletableFuture<T> requests) {
     roundTrips++;
+    if (profile != null) {
+      profile.current().add(ROUND_TRIPS, 1);
+    }
     return context.await(requests);
   }
 
