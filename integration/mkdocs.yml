@@ -119,6 +119,7 @@ nav:
       - Recover from a disaster: operations/recovery.md
       - Data directory: operations/data-directory.md
       - Troubleshoot: operations/troubleshooting.md
+      - Bug reports: operations/diagnose.md
   - Reference:
       - Spark options: reference/spark-options.md
       - Java client options: reference/client-options.md

@@ -255,3 +255,74 @@ groups:
         annotations:
           summary: "The log backup is {{ $value | humanizeDuration }} behind"
           description: "Later changes cannot be restored. Check that arrowraft backup log is running and can write to its storage."
+  - name: arrowraft-sql
+    rules:
+      - alert: ArrowraftSqlClusterUnavailable
+        expr: rate(arrowraft_sql_errors_total{error="cluster_unavailable"}[2m]) > 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Statements on {{ $labels.instance }} cannot reach the cluster"
+          description: "If other SQL servers are unaffected, check the network of this one. Otherwise run arrowraft ctl health and arrowraft ctl store."
+      - alert: ArrowraftSqlCommitUnknown
+        expr: increase(arrowraft_sql_errors_total{error="commit_outcome_unknown"}[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A commit on {{ $labels.instance }} has an unknown outcome"
+          description: "The client received error 1180. The application must check whether its changes exist before it repeats them."
+      - alert: ArrowraftSqlInternalError
+        expr: increase(arrowraft_sql_errors_total{error="internal"}[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A statement failed with an internal error on {{ $labels.instance }}"
+          description: "Report it as a bug, with the archive of arrowraft diagnose."
+      - alert: ArrowraftSqlConnectionsHigh
+        expr: arrowraft_sql_sessions / arrowraft_sql_sessions_limit > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has nearly reached its limit of sessions"
+          description: "Reduce the connection pools, add an SQL server, or raise sql.max-connections."
+      - alert: ArrowraftSqlMemoryHigh
+        expr: arrowraft_sql_statement_memory_bytes / arrowraft_sql_statement_memory_limit_bytes > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Statements on {{ $labels.instance }} use nearly all of their memory"
+          description: "Large statements will fail with error 3170. Find them with SHOW PROCESSLIST, or raise memory.heap-size."
+      - alert: ArrowraftSqlTransactionOld
+        expr: arrowraft_sql_oldest_transaction_seconds > 1800
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A transaction on {{ $labels.instance }} has been open for more than 30 minutes"
+          description: "It holds back garbage collection and may hold locks. Find its session with SHOW PROCESSLIST, and end it with KILL."
+      - alert: ArrowraftSqlAnalyticsQueued
+        expr: arrowraft_sql_analytics_queued > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Analytical statements are waiting on {{ $labels.instance }}"
+          description: "Add an SQL server, or move the longest queries to Spark."
+      - alert: ArrowraftSqlBinlogBehind
+        expr: min(arrowraft_sql_binlog_lag_seconds > 0) > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The binlog is more than 5 minutes behind"
+          description: "Its consumers receive no recent changes. Check the logs of the SQL servers."
+      - alert: ArrowraftSqlBinlogGap
+        expr: increase(arrowraft_sql_binlog_gaps_total[1h]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has written a gap to the binlog"
+          description: "Every consumer stops at the gap and needs a new snapshot."

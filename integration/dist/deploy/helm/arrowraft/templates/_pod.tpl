@@ -86,7 +86,9 @@ spec:
         {{- toYaml .args | nindent 8 }}
         {{- if not $all.tls.secretName }}
         - --insecure
+        {{- if not (contains "http-hosts" $own.config) }}
         - --set=security.http-hosts={{ include "arrowraft.name" . }},{{ include "arrowraft.name" . }}.{{ .root.Release.Namespace }},{{ include "arrowraft.domain" . }},{{ include "arrowraft.domain" . }}.cluster.local
+        {{- end }}
         {{- end }}
         {{- if and $all.zoneLabel (ne .component "pd") }}
         - --labels=zone=$(ZONE)

@@ -78,3 +78,42 @@ tests:
         exp_samples:
           - {labels: '{alertname="ArrowraftBackupOld", job="old"}', value: 1}
           - {labels: '{alertname="ArrowraftLogBackupBehind", job="stuck"}', value: 1}
+  - name: SQL servers
+    interval: 1m
+    input_series:
+      - {series: 'arrowraft_sql_errors_total{instance="fine", error="cluster_unavailable"}', values: '0+0x5 9+0x14'}
+      - {series: 'arrowraft_sql_errors_total{instance="fine", error="commit_outcome_unknown"}', values: '0+0x9 0+0x10'}
+      - {series: 'arrowraft_sql_errors_total{instance="fine", error="internal"}', values: '0+0x9 0+0x10'}
+      - {series: 'arrowraft_sql_sessions{instance="fine"}', values: '89+0x20'}
+      - {series: 'arrowraft_sql_sessions_limit{instance="fine"}', values: '100+0x20'}
+      - {series: 'arrowraft_sql_statement_memory_bytes{instance="fine"}', values: '89+0x20'}
+      - {series: 'arrowraft_sql_statement_memory_limit_bytes{instance="fine"}', values: '100+0x20'}
+      - {series: 'arrowraft_sql_oldest_transaction_seconds{instance="fine"}', values: '0+60x20'}
+      - {series: 'arrowraft_sql_analytics_queued{instance="fine"}', values: '0+0x9 3+0x10'}
+      - {series: 'arrowraft_sql_binlog_lag_seconds{instance="fine"}', values: '0+0x20'}
+      - {series: 'arrowraft_sql_binlog_gaps_total{instance="fine"}', values: '0+0x9 0+0x10'}
+      - {series: 'arrowraft_sql_errors_total{instance="bad", error="cluster_unavailable"}', values: '0+5x20'}
+      - {series: 'arrowraft_sql_errors_total{instance="bad", error="commit_outcome_unknown"}', values: '0+0x9 1+0x10'}
+      - {series: 'arrowraft_sql_errors_total{instance="bad", error="internal"}', values: '0+0x9 1+0x10'}
+      - {series: 'arrowraft_sql_sessions{instance="bad"}', values: '91+0x20'}
+      - {series: 'arrowraft_sql_sessions_limit{instance="bad"}', values: '100+0x20'}
+      - {series: 'arrowraft_sql_statement_memory_bytes{instance="bad"}', values: '91+0x20'}
+      - {series: 'arrowraft_sql_statement_memory_limit_bytes{instance="bad"}', values: '100+0x20'}
+      - {series: 'arrowraft_sql_oldest_transaction_seconds{instance="bad"}', values: '1200+60x20'}
+      - {series: 'arrowraft_sql_analytics_queued{instance="bad"}', values: '1+0x20'}
+      - {series: 'arrowraft_sql_binlog_lag_seconds{instance="bad"}', values: '400+0x20'}
+      - {series: 'arrowraft_sql_binlog_gaps_total{instance="bad"}', values: '0+0x9 1+0x10'}
+      - {series: 'arrowraft_sql_errors_total{instance="fine", error="duplicate_key"}', values: '0+100x20'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="ArrowraftSqlClusterUnavailable", instance="bad"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlCommitUnknown", instance="bad"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlInternalError", instance="bad"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlConnectionsHigh", instance="bad"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlMemoryHigh", instance="bad"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlTransactionOld", instance="bad"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlAnalyticsQueued", instance="bad"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlBinlogBehind"}', value: 1}
+          - {labels: '{alertname="ArrowraftSqlBinlogGap", instance="bad"}', value: 1}

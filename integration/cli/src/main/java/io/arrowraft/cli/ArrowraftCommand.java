@@ -5,6 +5,7 @@ import io.arrowraft.cli.backup.RestoreCommand;
 import io.arrowraft.cli.check.CheckCommand;
 import io.arrowraft.cli.config.ConfigCommand;
 import io.arrowraft.cli.ctl.CtlCommand;
+import io.arrowraft.cli.diagnose.DiagnoseCommand;
 import io.arrowraft.cli.process.FatalExit;
 import io.arrowraft.cli.recover.RecoverCommand;
 import io.arrowraft.cli.replicate.ReplicateCommand;
@@ -51,6 +52,7 @@ public final class ArrowraftCommand {
           RestoreCommand.class,
           RecoverCommand.class,
           CheckCommand.class,
+          DiagnoseCommand.class,
           TrainingCommand.class,
           CommandLine.HelpCommand.class);
 

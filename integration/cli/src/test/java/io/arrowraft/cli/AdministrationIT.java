@@ -26,6 +26,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -411,6 +412,18 @@ class AdministrationIT {
         .forEach(shown::add);
     assertThat(shown.stream().map(name -> name.replaceFirst(SERIES, "")))
         .contains("jvm_memory_used_bytes", "arrowraft_pd_regions", "arrowraft_store_regions");
+    // MetricsPageTest compares this page with the metrics of a running SQL server.
+    Path page =
+        Path.of(System.getProperty("arrowraft.home"), "integration/docs/reference/metrics.md");
+    Pattern.compile("`(arrowraft_sql_\\w+)` \\| (histogram)?")
+        .matcher(Files.readString(page))
+        .results()
+        .forEach(
+            metric ->
+                shown.addAll(
+                    metric.group(2) == null
+                        ? List.of(metric.group(1))
+                        : List.of(metric.group(1) + "_count", metric.group(1) + "_bucket")));
     return shown;
   }
 

@@ -6,6 +6,7 @@ import io.arrowraft.dashboard.main.DashboardExtension;
 import io.arrowraft.hosted.HostedServices;
 import io.arrowraft.pd.main.PdProcess;
 import io.arrowraft.pd.settings.PdConfig;
+import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.server.main.StoreProcess;
 import io.arrowraft.server.settings.MemorySettings;
 import io.arrowraft.server.settings.ServerSettings;
@@ -35,16 +36,20 @@ public final class OneStoreCluster implements AutoCloseable {
             ProcessMeters.prometheus());
 
     store =
-        StoreProcess.start(
-            directory.resolve("store"),
-            StoreSettings.fixed()
-                .with(ServerSettings.STATUS_ADDRESS, HOST + ":0")
-                .with(ServerSettings.PD_ENDPOINTS, List.of(pd.address()))
-                .with(MemorySettings.BLOCK_CACHE, 16L << 20),
-            (component, cause) -> fault.compareAndSet(null, cause),
-            ProcessMeters.prometheus(),
-            level -> {},
-            new HostedServices(List.of(BackupGauges::install)));
+        startStore(directory, pd.address(), (component, cause) -> fault.compareAndSet(null, cause));
+  }
+
+  static StoreProcess startStore(Path directory, String pdAddress, FaultHandler faults) {
+    return StoreProcess.start(
+        directory.resolve("store"),
+        StoreSettings.fixed()
+            .with(ServerSettings.STATUS_ADDRESS, HOST + ":0")
+            .with(ServerSettings.PD_ENDPOINTS, List.of(pdAddress))
+            .with(MemorySettings.BLOCK_CACHE, 16L << 20),
+        faults,
+        ProcessMeters.prometheus(),
+        level -> {},
+        new HostedServices(List.of(BackupGauges::install)));
   }
 
   /** Serves the dashboard from the placement driver, as a standalone process does. */

@@ -37,7 +37,10 @@ final class ConfigRoutes {
         .post(Paths.API + "/config", (request, parts) -> change(request.body()))
         .get(
             Paths.API + "/config/settings",
-            (request, parts) -> tasks.onLeader(this::now, ConfigJson::details));
+            (request, parts) -> tasks.onLeader(this::now, ConfigJson::details))
+        .get(
+            "/diagnostics/settings",
+            (request, parts) -> tasks.onAnyMember(this::now, ConfigJson::details));
     Map.of("schedule", "schedule", "replicate", "replication")
         .forEach(
             (path, section) ->

@@ -1,6 +1,7 @@
 package io.arrowraft.pd.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.arrowraft.pd.gc.GarbageCollection;
 import io.arrowraft.pd.member.MemberCalls;
@@ -11,6 +12,8 @@ import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.pd.unsaferecovery.UnsafeRecovery;
+import io.arrowraft.proto.metapb.Store;
+import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
@@ -100,6 +103,12 @@ public final class PdHttp implements HttpHandler {
             Paths.API + "/version",
             (request, parts) ->
                 tasks.onAnyMember(() -> true, any -> Json.object().put("version", VERSION)))
+        .get("/diagnostics", telemetry.diagnosticsRoute())
+        .get(
+            "/diagnostics/stores",
+            (request, parts) ->
+                tasks.onAnyMember(
+                    () -> List.copyOf(leader.state().stores()), PdHttp::storeAddresses))
         .get("/metrics", (request, parts) -> tasks.plain(this::snapshot, this::metrics))
         .get(
             Paths.API + "/cluster",
@@ -107,6 +116,20 @@ public final class PdHttp implements HttpHandler {
         .get(
             Paths.API + "/cluster/status",
             (request, parts) -> tasks.onLeader(this::status, status -> status));
+  }
+
+  private static JsonNode storeAddresses(List<Store> stores) {
+    ObjectNode root = Json.object();
+    ArrayNode list = root.putArray("stores");
+    for (Store store : stores) {
+      if (store.getState() != StoreState.Tombstone) {
+        list.addObject()
+            .put("id", store.getId())
+            .put("address", store.getAddress())
+            .put("status_address", store.getStatusAddress());
+      }
+    }
+    return root;
   }
 
   private JsonNode cluster() {

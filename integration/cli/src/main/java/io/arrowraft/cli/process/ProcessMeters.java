@@ -1,5 +1,6 @@
 package io.arrowraft.cli.process;
 
+import io.arrowraft.cli.diagnose.ProcessDiagnostics;
 import io.arrowraft.rpc.http.Telemetry;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -52,7 +53,7 @@ public final class ProcessMeters {
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
-    return new Telemetry(registry, registry::scrape);
+    return new Telemetry(registry, registry::scrape, new ProcessDiagnostics());
   }
 
   private static MeterFilter buckets() {

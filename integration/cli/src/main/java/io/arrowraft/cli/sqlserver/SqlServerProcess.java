@@ -91,13 +91,20 @@ public final class SqlServerProcess implements AutoCloseable {
             .get(
                 "/metrics",
                 (request, parts) -> done(HttpResult.metrics(telemetry.exposition().get())))
+            .get("/diagnostics", telemetry.diagnosticsRoute())
+            .get(
+                "/config/settings",
+                (request, parts) -> done(HttpResult.json(ConfigJson.details(settings).toString())))
             .get(
                 "/config",
                 (request, parts) -> done(HttpResult.json(ConfigJson.tree(settings).toString())))
             .get("/status", (request, parts) -> probes.ready())
             .build();
     status =
-        new HttpServers("sql", GrpcTransportOptions.defaults().withSecurity(security(settings)))
+        new HttpServers(
+                "sql",
+                GrpcTransportOptions.defaults()
+                    .withSecurity(security(settings).plusHttpHosts(reachableHost())))
             .bind(statusHost(settings), settings.get(SqlSettings.STATUS_PORT), routes);
     opened.add(() -> status.close(Duration.ZERO));
   }

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -39,6 +40,9 @@ final class StatementMeters {
                       .toArray(Duration[]::new))
               .register(meters));
     }
+    // An alert would miss the first error if its counter appeared only then.
+    List.of(SqlError.INTERNAL, SqlError.COMMIT_OUTCOME_UNKNOWN, SqlError.CLUSTER_UNAVAILABLE)
+        .forEach(this::errors);
     retries =
         Counter.builder("arrowraft_sql_statement_retries_total")
             .description(
@@ -55,10 +59,13 @@ final class StatementMeters {
   }
 
   void onError(SqlError error) {
-    Counter.builder("arrowraft_sql_errors_total")
+    errors(error).increment();
+  }
+
+  private Counter errors(SqlError error) {
+    return Counter.builder("arrowraft_sql_errors_total")
         .description("SQL statements that failed, by error.")
         .tag("error", error.name().toLowerCase(Locale.ROOT))
-        .register(meters)
-        .increment();
+        .register(meters);
   }
 }

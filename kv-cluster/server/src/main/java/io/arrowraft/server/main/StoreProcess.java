@@ -333,8 +333,7 @@ public final class StoreProcess implements AutoCloseable {
             settings,
             StoreNode.PROTOCOL_VERSION,
             this::shown,
-            telemetry.meters(),
-            telemetry.exposition(),
+            telemetry,
             loops.newPool("store-status", 1, STATUS_REQUESTS_MAX),
             HealthProbes.of(this::unreadyReason, SystemTime.INSTANCE));
     RpcServer bound =

@@ -16,6 +16,7 @@ import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
+import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.server.region.RegionView;
 import io.arrowraft.server.region.UnavailableReplica;
@@ -76,29 +77,28 @@ public final class StoreStatusHttp implements HttpHandler {
    * @param initial the settings to report until the store is serving
    * @param version the version that the store reports
    * @param store called on each request; returns empty while the store is not serving
-   * @param meters the registry for the store's gauges
-   * @param exposition returns all metrics of the process in the Prometheus text format
+   * @param telemetry that of the process; it receives the store's gauges
    * @param pool runs the requests; rejects them when it is full
    */
   public StoreStatusHttp(
       Configuration initial,
       String version,
       Supplier<Optional<Serving>> store,
-      MeterRegistry meters,
-      Supplier<String> exposition,
+      Telemetry telemetry,
       Executor pool,
       HealthProbes probes) {
     this.initial = initial;
     this.version = version;
     this.store = store;
-    this.exposition = exposition;
+    this.exposition = telemetry.exposition();
+    this.meters = telemetry.meters();
     this.gauges = new StoreGauges(meters);
-    this.meters = meters;
     this.pool = pool;
     this.routes =
         probes
             .addTo(HttpRoutes.builder())
             .get("/metrics", (request, parts) -> onPool(this::metrics))
+            .get("/diagnostics", telemetry.diagnosticsRoute())
             .get("/config", (request, parts) -> onPool(this::config))
             .get("/config/settings", (request, parts) -> onPool(this::details))
             .post("/config", (request, parts) -> onPool(() -> change(request.body())))

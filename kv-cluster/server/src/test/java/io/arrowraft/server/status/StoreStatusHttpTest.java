@@ -10,6 +10,7 @@ import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.FaultHandler;
 import io.arrowraft.runtime.TaskFailures;
 import io.arrowraft.runtime.security.RoleTable;
@@ -35,8 +36,8 @@ class StoreStatusHttpTest {
           StoreSettings.fixed(),
           "6.5.0",
           () -> store,
-          meters,
-          () -> "regions " + meters.get("arrowraft_store_regions").gauge().value(),
+          new Telemetry(
+              meters, () -> "regions " + meters.get("arrowraft_store_regions").gauge().value()),
           task -> pool.execute(task),
           HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
 

@@ -8,6 +8,7 @@ import io.arrowraft.config.SettingSource;
 import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.server.peer.TestPd;
 import io.arrowraft.server.settings.StoreSettings;
@@ -59,8 +60,7 @@ class OnlineConfigTest {
                 Optional.of(
                     new StoreStatusHttp.Serving(
                         77, 1, "a:1", List.of(), List.of(), Optional.of(online))),
-            new SimpleMeterRegistry(),
-            () -> "",
+            new Telemetry(new SimpleMeterRegistry(), () -> ""),
             Runnable::run,
             HealthProbes.of(Optional::empty, SystemTime.INSTANCE));
   }

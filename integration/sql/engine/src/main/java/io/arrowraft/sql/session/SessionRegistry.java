@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.catalog.session.SessionRecords;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.proto.pd.SessionSummary;
 import io.arrowraft.runtime.Deadline;
@@ -83,6 +84,21 @@ public final class SessionRegistry implements AutoCloseable {
     Gauge.builder("arrowraft_sql_sessions", sessions, Map::size)
         .description("Open SQL sessions.")
         .register(engine.meters());
+    Gauge.builder(
+            "arrowraft_sql_sessions_limit", () -> engine.settings().get(SqlSettings.SESSIONS_MAX))
+        .description("The setting sql.max-connections.")
+        .register(engine.meters());
+    Gauge.builder(
+            "arrowraft_sql_oldest_transaction_seconds",
+            this,
+            SessionRegistry::oldestTransactionSeconds)
+        .description("Age of the oldest transaction that holds a snapshot or locks, or 0.")
+        .register(engine.meters());
+    Gauge.builder(
+            "arrowraft_sql_statement_memory_limit_bytes",
+            () -> engine.settings().get(SqlSettings.STATEMENTS_MEMORY))
+        .description("The setting sql.total-memory-limit.")
+        .register(engine.meters());
     Gauge.builder("arrowraft_sql_statement_memory_bytes", memory, StatementMemoryPool::usedBytes)
         .description("Heap that running SQL statements have reserved.")
         .register(engine.meters());
@@ -92,6 +108,16 @@ public final class SessionRegistry implements AutoCloseable {
         CLEANUP_INTERVAL.toSeconds(),
         CLEANUP_INTERVAL.toSeconds(),
         TimeUnit.SECONDS);
+  }
+
+  private double oldestTransactionSeconds() {
+    long now = System.currentTimeMillis();
+    return sessions.values().stream()
+        .map(session -> session.transaction().started())
+        .filter(Objects::nonNull)
+        .mapToDouble(
+            started -> (now - Timestamps.physicalMillis(started.timestamp().value())) / 1e3)
+        .reduce(0, Math::max);
   }
 
   EngineContext engine() {

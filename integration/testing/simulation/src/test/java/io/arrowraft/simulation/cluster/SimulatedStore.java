@@ -13,6 +13,7 @@ import io.arrowraft.proto.store.StoreIdent;
 import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.rpc.http.HttpRequest;
+import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.Environment;
 import io.arrowraft.runtime.EventLoop;
@@ -175,8 +176,7 @@ final class SimulatedStore implements SimulatedMachine {
                         node.replicas().unavailable(),
                         Optional.of(online)))
                 : Optional.empty(),
-        environment.meters(),
-        () -> "",
+        new Telemetry(environment.meters(), () -> ""),
         environment.loops().newPool("status", 1, HTTP_QUEUE_MAX)::execute,
         HealthProbes.of(Optional::empty, environment.time()));
   }
