@@ -99,6 +99,7 @@ nav:
       - Deploy: operations/deploy.md
       - Run in containers: operations/containers.md
       - Deploy on Kubernetes: operations/kubernetes.md
+      - Run in three zones: operations/zones.md
       - Size a cluster: operations/sizing.md
       - Configure: operations/configuration.md
       - Secure: operations/security.md

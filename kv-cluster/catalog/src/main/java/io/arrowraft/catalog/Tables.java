@@ -204,6 +204,12 @@ public final class Tables {
     return open.open(parsed);
   }
 
+  /** See {@link OpenTables#open(TableName, SnapshotReader)}. */
+  public CompletableFuture<TableHandle> open(TableName name, SnapshotReader snapshot) {
+    reclaims.watch();
+    return open.open(name, snapshot);
+  }
+
   /** Returns a handle for a table whose schema the caller has already read. */
   public TableHandle handle(TableSchema schema) {
     return open.handle(schema);

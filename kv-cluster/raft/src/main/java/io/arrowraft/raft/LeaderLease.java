@@ -59,6 +59,11 @@ public final class LeaderLease {
     return committed <= applied;
   }
 
+  /** Returns the commit index. */
+  public long commitIndex() {
+    return committed;
+  }
+
   void committed(long index) {
     committed = index;
   }

@@ -56,8 +56,10 @@ import java.util.function.Supplier;
 public final class ConnectedCluster implements TikvCluster {
   private final ClusterLocation location;
   private final ScanHost host;
+  private final boolean stale;
 
-  private ConnectedCluster(ClusterLocation location, ScanHost host) {
+  private ConnectedCluster(ClusterLocation location, ScanHost host, boolean stale) {
+    this.stale = stale;
     this.location = location;
     this.host = host;
   }
@@ -75,8 +77,18 @@ public final class ConnectedCluster implements TikvCluster {
 
   /** Like {@link #at(ClusterLocation)}, for scans that run in the given host. */
   public static TikvCluster at(ClusterLocation location, ScanHost host) {
+    return at(location, host, false);
+  }
+
+  /**
+   * Like {@link #at(ClusterLocation, ScanHost)}.
+   *
+   * @param stale whether scans and estimates of tables are stale reads, which avoid requests to
+   *     other zones
+   */
+  public static TikvCluster at(ClusterLocation location, ScanHost host, boolean stale) {
     SharedClients.instance().to(location);
-    return new ConnectedCluster(location, host);
+    return new ConnectedCluster(location, host, stale);
   }
 
   @Override
@@ -223,9 +235,11 @@ public final class ConnectedCluster implements TikvCluster {
   public Supplier<List<RegionSlice>> requestRegions(List<KeyRange> ranges, ReplicaRouting routing) {
     RangeSizes sizes = SharedClients.instance().to(location).regions();
     CompletableFuture<List<RegionSlice>> regions =
-        host.regionsPerTask().isPresent()
-            ? sizes.recent(ranges, routing)
-            : sizes.current(ranges, routing);
+        stale
+            ? sizes.cached(ranges)
+            : host.regionsPerTask().isPresent()
+                ? sizes.recent(ranges, routing)
+                : sizes.current(ranges, routing);
     return () -> call(client -> regions);
   }
 
@@ -295,7 +309,8 @@ public final class ConnectedCluster implements TikvCluster {
 
   @Override
   public ClusterStatistics statistics() {
-    return SharedClients.instance().to(location).statistics();
+    ClusterStatistics statistics = SharedClients.instance().to(location).statistics();
+    return stale ? statistics.stale() : statistics;
   }
 
   @Override
@@ -310,7 +325,7 @@ public final class ConnectedCluster implements TikvCluster {
             location,
             options.prefetchBatches(),
             options.timeout().toSeconds(),
-            options.routing(),
+            stale ? ReplicaRouting.STALE : options.routing(),
             host.regionsPerTask().orElse(0),
             host.acceptsDictionaries(),
             host.query().orElse(null));

@@ -11,7 +11,6 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.coprocessor.CoprocessorCalls;
 import io.arrowraft.kv.coprocessor.CoprocessorRequest;
 import io.arrowraft.kv.coprocessor.RegionRanges;
-import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.proto.coprocessor.Request;
 import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.rpc.RpcMethod;
@@ -122,7 +121,7 @@ final class BuildSideSender {
           calls.stream(
               method,
               region.withRanges(List.of(KeyRange.point(region.ranges().get(0).start()))),
-              request.withPlan(encode(nothing, withRows)).withRouting(ReplicaRouting.LEADER),
+              request.withPlan(encode(nothing, withRows)).withoutRedirect(),
               timeout,
               stream),
           2);

@@ -130,8 +130,7 @@ final class RegionTableReader implements TableReader {
         buildSides.sendTo(region.target(), request);
         RegionStream stream = new RegionStream(this::onRedirect);
         region.opened(stream, request.passable());
-        CoprocessorRequest sent =
-            region.acceptsRedirect() ? request : request.withRouting(ReplicaRouting.LEADER);
+        CoprocessorRequest sent = region.acceptsRedirect() ? request : request.withoutRedirect();
         if (region.carriesBuildRows()) {
           sent = sent.withPlan(buildSides.plan(/* withRows= */ true));
         }

@@ -64,6 +64,17 @@ class ReplicaRoutingTest {
   }
 
   @Test
+  void staleReadPrefersVoterInOwnZoneToLearnerInAnother() {
+    stores.close();
+    stores = new ScriptedStores("z3");
+    stores.addPeers(3, PeerRole.Voter);
+    stores.addPeers(COLUMNAR, PeerRole.Learner);
+
+    assertThat(queriedStores(Replica.STALE)).containsExactly(3L);
+    assertThat(stores.requests).allMatch(request -> request.getContext().getStaleRead());
+  }
+
+  @Test
   void fallsBackToLeaderWhenReplicaInOwnZoneLags() {
     stores.close();
     stores = new ScriptedStores("z3");

@@ -146,6 +146,8 @@ public final class SqlSession implements AutoCloseable {
             context -> {
               if (text.needsTransaction()) {
                 requireWritable();
+              } else if (!text.isWrite()) {
+                context.reads().allowStale();
               }
               if (writeRejection != null && text.isWrite()) {
                 throw SqlError.UNSUPPORTED.exception("%s", writeRejection);

@@ -6,6 +6,7 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.LatestValue;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.StatementReader;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.Transactions;
@@ -26,6 +27,9 @@ public final class SchemaCache {
   private final TableName name;
   private final Runnable closed;
   private volatile LoadedSchema latest;
+
+  /** The schema of the last stale snapshot that had to read it; null before the first. */
+  private volatile LoadedSchema ofStaleReads;
 
   /**
    * Creates a cache.
@@ -119,6 +123,17 @@ public final class SchemaCache {
     Timestamp timestamp = reader.timestamp();
     if (known != null && known.isValidAt(timestamp)) {
       return CompletableFuture.completedFuture(known);
+    }
+    if (reader instanceof SnapshotReader snapshot && snapshot.isStale()) {
+      // A lease would take requests to other zones. Stale snapshots share few timestamps instead.
+      LoadedSchema last = ofStaleReads;
+      return last != null && last.isValidAt(timestamp)
+          ? CompletableFuture.completedFuture(last)
+          : loadHistorical(reader)
+              .thenApply(
+                  found ->
+                      ofStaleReads =
+                          last != null && last.isSameVersion(found) ? last.and(found) : found);
     }
     if (name.isTemporary()) {
       // The transaction may have begun before its session created the table, whose name is unique.

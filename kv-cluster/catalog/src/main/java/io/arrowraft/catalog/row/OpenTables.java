@@ -6,6 +6,7 @@ import io.arrowraft.catalog.record.SchemaRecords;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.kv.bulk.Imports;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.Transactions;
 import io.arrowraft.kv.txn.WritableTransaction;
 import io.arrowraft.runtime.Async;
@@ -54,6 +55,11 @@ public final class OpenTables {
   /** Opens a table with its current schema. */
   public CompletableFuture<TableHandle> open(TableName name) {
     return cacheOf(name).reload().thenApply(loaded -> handle(loaded.schema()));
+  }
+
+  /** Opens a table that existed at the timestamp of a snapshot, even if it no longer does. */
+  public CompletableFuture<TableHandle> open(TableName name, SnapshotReader snapshot) {
+    return cacheOf(name).at(snapshot).thenApply(this::handle);
   }
 
   /** Returns a handle for a table whose schema the caller has already read. */

@@ -65,7 +65,13 @@ public final class CoprocessorCalls {
    * @param ranges ascending, disjoint ranges of unencoded keys
    */
   public CompletableFuture<List<RegionRanges>> regionsOf(List<KeyRange> ranges) {
-    return calls.operation(backoff -> splitByRegion(ranges, ReplicaRouting.LEADER, backoff));
+    return regionsOf(ranges, ReplicaRouting.LEADER);
+  }
+
+  /** Same as {@link #regionsOf(List)}, with the given replica routing. */
+  public CompletableFuture<List<RegionRanges>> regionsOf(
+      List<KeyRange> ranges, ReplicaRouting routing) {
+    return calls.operation(backoff -> splitByRegion(ranges, routing, backoff));
   }
 
   /**
@@ -138,6 +144,7 @@ public final class CoprocessorCalls {
             .setRegionEpoch(region.epoch())
             .setPeer(target.peer())
             .setReplicaRead(target.replicaRead())
+            .setStaleRead(request.routing().replica() == ReplicaRouting.Replica.STALE)
             .setPriority(Wire.of(calls.options().priority()))
             .setRequestSource(
                 query.caller().isEmpty() ? calls.options().applicationName() : query.caller())

@@ -36,6 +36,13 @@ public record CoprocessorRequest(
     return new CoprocessorRequest(type, plan, readTimestamp, passable, other, query);
   }
 
+  /** Returns a copy that a leader does not redirect to a follower. */
+  public CoprocessorRequest withoutRedirect() {
+    return routing.replica() == ReplicaRouting.Replica.AUTO
+        ? withRouting(ReplicaRouting.LEADER)
+        : this;
+  }
+
   public CoprocessorRequest withPassable(PassableLocks other) {
     return new CoprocessorRequest(type, plan, readTimestamp, other, routing, query);
   }

@@ -16,6 +16,7 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
 
   public static final ReplicaRouting AUTO = of(Replica.AUTO);
   public static final ReplicaRouting LEADER = of(Replica.LEADER);
+  public static final ReplicaRouting STALE = of(Replica.STALE);
 
   /** The type of replica to send requests to. */
   public enum Replica {
@@ -32,7 +33,12 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
      * Only a columnar learner. The read fails instead of adding load to the replicas that serve
      * transactions.
      */
-    LEARNER
+    LEARNER,
+    /**
+     * A replica in the client's zone, preferably a columnar learner, else the leader. It does not
+     * catch up if it has closed the read's timestamp.
+     */
+    STALE
   }
 
   public ReplicaRouting {

@@ -45,12 +45,19 @@ final class ReplicaSelector {
     if (wanted == Replica.LEADER) {
       return CompletableFuture.completedFuture(Optional.of(region.leader()));
     }
-    return lookUpLabels(region, backoff)
+    // The placement driver, which has the labels, may be in another zone.
+    boolean needsLabels =
+        wanted != Replica.STALE || region.peers().stream().noneMatch(this::isNear);
+    return (needsLabels ? lookUpLabels(region, backoff) : CompletableFuture.completedFuture(null))
         .thenApply(
             known ->
                 switch (wanted) {
                   case LEARNER -> best(region, learners(region));
                   case FOLLOWER -> healthy(region, followers(region)).or(() -> leader(region));
+                  case STALE ->
+                      healthy(region, learners(region))
+                          .filter(this::isNear)
+                          .or(() -> nearestVoter(region));
                   default -> healthy(region, learners(region)).or(() -> nearestVoter(region));
                 });
   }

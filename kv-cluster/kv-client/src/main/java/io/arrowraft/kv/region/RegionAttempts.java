@@ -53,13 +53,11 @@ final class RegionAttempts<Q, R> {
   }
 
   CompletableFuture<RegionOutcome<R>> start() {
-    if (!request.anyReplica() || sender.replicas().isLeaderOnly()) {
+    if (!request.anyReplica() || (!isStale() && sender.replicas().isLeaderOnly())) {
       attempt();
       return outcome;
     }
-    sender
-        .replicas()
-        .choose(region)
+    (isStale() ? sender.replicas().nearest(region) : sender.replicas().choose(region))
         .whenComplete(
             (chosen, failure) -> {
               if (failure == null && chosen.getId() != region.leader().getId()) {
@@ -69,6 +67,11 @@ final class RegionAttempts<Q, R> {
               guarded(this::attempt);
             });
     return outcome;
+  }
+
+  /** A follower that has not closed the timestamp of a stale read rejects it without waiting. */
+  private boolean isStale() {
+    return request.anyReplica() && backoff.trace().isStale();
   }
 
   /** Falls back to the leader after a replica read has failed for any reason. */
@@ -120,7 +123,8 @@ final class RegionAttempts<Q, R> {
             .setPeer(target)
             .setIsRetryRequest(isRetry)
             .setHandlesUndeterminedResult(true)
-            .setReplicaRead(asReplica)
+            .setReplicaRead(asReplica && !isStale())
+            .setStaleRead(isStale() && !isRetry)
             .build();
     isRetry = true;
     long sentNanos = sender.nanos();

@@ -48,7 +48,11 @@ final class ReplicaChoice {
         : followers.get(Math.floorMod(turn++, followers.size()));
   }
 
-  private CompletableFuture<Peer> nearest(Region region) {
+  /** Chooses a replica in the client's zone, whatever the preference. */
+  CompletableFuture<Peer> nearest(Region region) {
+    if (!zone.isEmpty() && region.peers().stream().anyMatch(this::isNear)) {
+      return CompletableFuture.completedFuture(nearestOfKnown(region));
+    }
     CompletableFuture<?>[] lookups =
         region.peers().stream()
             .map(peer -> stores.find(peer.getStoreId()))

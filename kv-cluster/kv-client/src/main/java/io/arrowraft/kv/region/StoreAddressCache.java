@@ -55,13 +55,7 @@ final class StoreAddressCache {
   private static Optional<Known> usable(Optional<StoreInfo> found) {
     return found
         .filter(store -> !store.isTombstone() && !store.address().isEmpty())
-        .map(store -> new Known(store.address(), labelsOf(store)));
-  }
-
-  private static Map<String, String> labelsOf(StoreInfo store) {
-    Map<String, String> labels = new TreeMap<>();
-    store.meta().getLabelsList().forEach(label -> labels.put(label.getKey(), label.getValue()));
-    return labels;
+        .map(store -> new Known(store.address(), store.labels()));
   }
 
   /** Evicts a store, which may have restarted at a different address. */

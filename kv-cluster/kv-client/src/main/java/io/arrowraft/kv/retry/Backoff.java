@@ -112,6 +112,12 @@ public final class Backoff {
     return this;
   }
 
+  /** Sets whether the operation's reads are stale reads, and returns this backoff. */
+  public Backoff stale(boolean stale) {
+    trace.setStale(stale);
+    return this;
+  }
+
   /** Returns the trace of the operation so far, across all its branches. */
   public OperationTrace trace() {
     return trace;

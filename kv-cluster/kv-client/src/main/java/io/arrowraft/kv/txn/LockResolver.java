@@ -20,6 +20,7 @@ import io.arrowraft.runtime.security.GrantAuthority.LockStatus;
 import io.micrometer.core.instrument.Counter;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,10 @@ public final class LockResolver {
   private final RegionCalls calls;
   private final LockCleanup cleanup;
   private final LruCache<Primary, TransactionStatus.Final> ended;
+
+  /** This client's committed transactions whose locks it is still removing, with their outcomes. */
+  private final Map<Primary, TransactionStatus.Final> finishing = new HashMap<>();
+
   private final Counter resolved;
 
   public LockResolver(RegionCalls calls) {
@@ -202,6 +207,13 @@ public final class LockResolver {
   private CompletableFuture<LockResolution> end(
       List<LockInfo> locks, long callerTs, PassableLocks passed, Backoff backoff) {
     LockInfo lock = locks.get(0);
+    TransactionStatus.Final own = finishing.get(Primary.of(lock));
+    if (own != null
+        && callerTs != 0
+        && !isPessimistic(lock)
+        && !passed.contains(lock.getLockVersion())) {
+      return CompletableFuture.completedFuture(bypass(lock.getLockVersion(), own, callerTs));
+    }
     return status(lock, callerTs, backoff)
         .thenCompose(
             status -> {
@@ -234,12 +246,27 @@ public final class LockResolver {
       return cleanup.now(locks, outcome, backoff).thenApply(gone -> LockResolution.CLEARED);
     }
     cleanup.later(locks, outcome);
+    return CompletableFuture.completedFuture(bypass(startTs, outcome, callerTs));
+  }
+
+  private static LockResolution bypass(
+      long startTs, TransactionStatus.Final outcome, long callerTs) {
     boolean visible =
         outcome instanceof TransactionStatus.Committed
             && !Timestamps.isAfter(outcome.commitVersion(), callerTs);
-    return CompletableFuture.completedFuture(
-        LockResolution.passing(
-            visible ? PassableLocks.ofCommitted(startTs) : PassableLocks.ofResolved(startTs)));
+    return LockResolution.passing(
+        visible ? PassableLocks.ofCommitted(startTs) : PassableLocks.ofResolved(startTs));
+  }
+
+  /**
+   * Lets this client's readers bypass the locks of its committed transaction while they are being
+   * removed, which takes a round of replication.
+   */
+  CompletableFuture<Void> bypassDuring(
+      CompletableFuture<Void> removal, Bytes primary, long startTs, long commitTs) {
+    Primary transaction = new Primary(Wire.of(primary), startTs);
+    finishing.put(transaction, new TransactionStatus.Committed(commitTs));
+    return removal.whenComplete((removed, failure) -> finishing.remove(transaction));
   }
 
   private CompletableFuture<Void> unlock(List<LockInfo> locks, Backoff backoff) {

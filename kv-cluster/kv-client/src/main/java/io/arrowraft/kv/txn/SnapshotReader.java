@@ -23,8 +23,11 @@ public final class SnapshotReader implements TransactionalReader {
   private final KeyValueValidator rules;
   private final Timestamp timestamp;
   private final String caller;
+  private final boolean stale;
 
-  SnapshotReader(RegionCalls calls, LockResolver resolver, Timestamp timestamp, String caller) {
+  SnapshotReader(
+      RegionCalls calls, LockResolver resolver, Timestamp timestamp, String caller, boolean stale) {
+    this.stale = stale;
     this.caller = caller;
     this.calls = calls;
     this.reads = new LockResolvingReader(calls, resolver, timestamp.value());
@@ -37,9 +40,15 @@ public final class SnapshotReader implements TransactionalReader {
     return timestamp;
   }
 
+  /** Returns whether this is a {@linkplain Transactions#staleSnapshot stale snapshot}. */
+  public boolean isStale() {
+    return stale;
+  }
+
   @Override
   public CompletableFuture<Optional<Bytes>> get(Bytes key) {
-    return calls.operation(backoff -> reads.get(rules.key(key), backoff.onBehalfOf(caller)));
+    return calls.operation(
+        backoff -> reads.get(rules.key(key), backoff.onBehalfOf(caller).stale(stale)));
   }
 
   @Override
@@ -50,7 +59,7 @@ public final class SnapshotReader implements TransactionalReader {
           ordered.forEach(rules::key);
           Map<Bytes, Bytes> found = new TreeMap<>();
           return reads
-              .batchGet(ordered, found, backoff.onBehalfOf(caller))
+              .batchGet(ordered, found, backoff.onBehalfOf(caller).stale(stale))
               .thenApply(done -> found);
         });
   }
@@ -58,6 +67,7 @@ public final class SnapshotReader implements TransactionalReader {
   @Override
   public CompletableFuture<ScanPage> scan(ScanRange range, int limit) {
     return calls.operation(
-        backoff -> reads.scan(range, rules.scanLimit(limit), backoff.onBehalfOf(caller)));
+        backoff ->
+            reads.scan(range, rules.scanLimit(limit), backoff.onBehalfOf(caller).stale(stale)));
   }
 }

@@ -55,6 +55,7 @@ public final class Transactions {
   private final CommitBatchLimits defaultShape;
   private final CommitBatchLimits distributedShape;
   private final ContentionQueue turns;
+  private final StaleTimestamps staleTimestamps;
 
   /** Locks of the unfinished pessimistic transactions, oldest first. */
   private final Set<KeyLocks> keptAlive = new LinkedHashSet<>();
@@ -78,6 +79,7 @@ public final class Transactions {
     this.resolver = new LockResolver(calls);
     this.background = new BackgroundWork(calls);
     this.meters = new TransactionMeters(calls.environment().meters());
+    this.staleTimestamps = new StaleTimestamps(calls);
     this.turns = new ContentionQueue(calls.loop());
     Limits limits = calls.options().limits();
     this.defaultShape = new CommitBatchLimits(limits.batchBytesMax(), limits.batchKeysMax());
@@ -154,7 +156,26 @@ public final class Transactions {
 
   /** Returns a snapshot whose requests name a caller, as in {@link #beginPessimistic(String)}. */
   public SnapshotReader snapshotAt(Timestamp timestamp, String caller) {
-    return new SnapshotReader(calls, resolver, timestamp, caller);
+    return new SnapshotReader(calls, resolver, timestamp, caller, false);
+  }
+
+  /**
+   * Returns a snapshot that the replicas in the client's zone serve without requests to other
+   * zones. It contains every commit that was acknowledged more than {@code bound} before this call
+   * (rule 77). The reads of a replica that lags further go to its leader. If all of them do, the
+   * result is a current snapshot.
+   *
+   * @param caller as in {@link #beginPessimistic(String)}
+   */
+  public CompletableFuture<SnapshotReader> staleSnapshot(Duration bound, String caller) {
+    return staleTimestamps
+        .within(bound)
+        .thenCompose(
+            closed ->
+                closed.isPresent()
+                    ? CompletableFuture.completedFuture(
+                        new SnapshotReader(calls, resolver, closed.get(), caller, true))
+                    : timestamp().thenApply(now -> snapshotAt(now, caller)));
   }
 
   /**

@@ -184,10 +184,7 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
       return CompletableFuture.completedFuture(early.commitTs());
     }
     if (early != null && early.isCommittedAsync()) {
-      long commitTs = early.commitTs();
-      return background
-          .start("commit", startTs, branch -> secondPhase.commitAll(locked, commitTs, branch))
-          .thenApply(started -> commitTs);
+      return commitInBackground(locked, early.commitTs());
     }
     boolean mayHaveCommitted = early != null && early.hasLostOnePhase();
     early = null; // continue as a plain two-phase commit
@@ -218,13 +215,18 @@ final class TwoPhaseCommit implements PrewritePhase.Requests {
             decided ->
                 decided.left().isEmpty()
                     ? CompletableFuture.completedFuture(decided.commitTs())
-                    : background
-                        .start(
-                            "commit",
-                            startTs,
-                            branch ->
-                                secondPhase.commitAll(decided.left(), decided.commitTs(), branch))
-                        .thenApply(started -> decided.commitTs()));
+                    : commitInBackground(decided.left(), decided.commitTs()));
+  }
+
+  private CompletableFuture<Long> commitInBackground(List<Bytes> keys, long commitTs) {
+    return background
+        .start(
+            "commit",
+            startTs,
+            branch ->
+                resolver.bypassDuring(
+                    secondPhase.commitAll(keys, commitTs, branch), primary, startTs, commitTs))
+        .thenApply(started -> commitTs);
   }
 
   // Phase one.

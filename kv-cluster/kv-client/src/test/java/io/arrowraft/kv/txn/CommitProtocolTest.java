@@ -19,6 +19,7 @@ import io.arrowraft.kv.fake.VirtualWorld;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.errorpb.RegionNotFound;
+import io.arrowraft.proto.kvrpcpb.CommitRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +93,18 @@ class CommitProtocolTest {
     assertThat(read("a") + read("b")).isEqualTo("11");
     world.await(client.transactions().idle());
     assertThat(cluster.locks()).isZero();
+  }
+
+  @Test
+  void readsThroughLocksOfOwnAcknowledgedCommitWithoutWaiting() {
+    cluster.split(KeySpace.TRANSACTIONAL, "b");
+    cluster.busyFor(CommitRequest.class::isInstance);
+    Timestamp committed = put("1", "a", "b");
+
+    assertThat(read("a") + read("b")).isEqualTo("11");
+    assertThat(world.await(client.snapshotAt(committed.previous()).get(key("a")))).isEmpty();
+    assertThat(cluster.locks()).isEqualTo(2);
+    assertThat(cluster.calls("KvCheckTxnStatus")).isZero();
   }
 
   @Test

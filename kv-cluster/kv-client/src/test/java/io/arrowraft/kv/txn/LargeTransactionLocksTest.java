@@ -77,7 +77,7 @@ class LargeTransactionLocksTest extends TransactionFixture {
 
   private OptimisticTransaction large() {
     cluster.split(KeySpace.TRANSACTIONAL, "b");
-    OptimisticTransaction large = begin();
+    OptimisticTransaction large = world.await(cluster.client().begin());
     large.put(key("a"), key("primary"));
     large.delete(key("k0"));
     for (int i = 1; i < KEYS; i++) {

@@ -60,7 +60,7 @@ class LockTest extends TransactionFixture {
   @Test
   void readerCommitsSecondariesOfCommittedTransaction() {
     cluster.split(KeySpace.TRANSACTIONAL, "b");
-    OptimisticTransaction transaction = begin();
+    OptimisticTransaction transaction = world.await(cluster.client().begin());
     transaction.put(key("a"), key("1"));
     transaction.put(key("b"), key("2"));
     for (int i = 0; i < 50; i++) {

@@ -2,6 +2,8 @@ package io.arrowraft.pd.client;
 
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreState;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The placement driver's view of a store.
@@ -23,10 +25,15 @@ public record StoreInfo(Store meta) {
     return meta.getPeerAddress().isEmpty() ? meta.getAddress() : meta.getPeerAddress();
   }
 
+  public Map<String, String> labels() {
+    Map<String, String> labels = new TreeMap<>();
+    meta.getLabelsList().forEach(label -> labels.put(label.getKey(), label.getValue()));
+    return labels;
+  }
+
   /** Returns whether the store has the {@link ColumnarLabel}. */
   public boolean isColumnar() {
-    return meta.getLabelsList().stream()
-        .anyMatch(label -> ColumnarLabel.is(label.getKey(), label.getValue()));
+    return ColumnarLabel.isIn(labels());
   }
 
   /** Returns whether the store has been permanently removed. */

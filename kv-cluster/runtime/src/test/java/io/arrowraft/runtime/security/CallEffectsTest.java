@@ -27,6 +27,7 @@ class CallEffectsTest {
           Tikv/GetLockWaitInfo Tikv/MvccGetByKey Tikv/MvccGetByStartTs Tikv/RawGet Tikv/RawBatchGet
           Tikv/RawScan Tikv/RawBatchScan Tikv/RawGetKeyTTL Tikv/RawChecksum Tikv/RawCoprocessor
           Tikv/Coprocessor Tikv/BatchCoprocessor Tikv/CoprocessorStream History/ScanChanges
+          StaleReads/ListClosedTimestamps
           Tikv/ReadIndex Tikv/GetStoreSafeTS Tikv/GetHealthFeedback ImportSST/GetMode PD/GetMembers
           PD/IsBootstrapped PD/GetClusterConfig PD/GetStore PD/GetAllStores PD/GetRegion
           PD/GetPrevRegion PD/GetRegionByID PD/ScanRegions PD/BatchScanRegions PD/QueryRegion

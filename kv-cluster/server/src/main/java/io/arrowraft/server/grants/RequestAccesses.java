@@ -56,6 +56,7 @@ import io.arrowraft.proto.kvrpcpb.SplitRegionRequest;
 import io.arrowraft.proto.kvrpcpb.StoreSafeTSRequest;
 import io.arrowraft.proto.kvrpcpb.TxnHeartBeatRequest;
 import io.arrowraft.proto.kvrpcpb.UnsafeDestroyRangeRequest;
+import io.arrowraft.proto.stale.ListClosedTimestampsRequest;
 import io.arrowraft.runtime.security.KeyAccess;
 import io.arrowraft.runtime.security.KeyAccess.Kind;
 import java.util.ArrayList;
@@ -93,6 +94,7 @@ final class RequestAccesses {
     fixed(
         Kind.NONE,
         StoreSafeTSRequest.class,
+        ListClosedTimestampsRequest.class,
         GetHealthFeedbackRequest.class,
         BroadcastTxnStatusRequest.class,
         SwitchModeRequest.class,

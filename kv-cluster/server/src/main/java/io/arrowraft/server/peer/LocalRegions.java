@@ -8,8 +8,10 @@ import io.arrowraft.proto.store.StoreIdent;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.consistency.RegionHasher;
 import io.arrowraft.server.region.BusyCause;
+import io.arrowraft.server.region.ClosedTimestamp;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.LeaderSnapshot;
+import io.arrowraft.server.region.Leadership;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -81,6 +83,16 @@ final class LocalRegions implements RegionStore {
   @Override
   public Optional<LeaderSnapshot> leaderSnapshot(RegionContext request) {
     return addressed(request).requests().leaderSnapshot(request);
+  }
+
+  @Override
+  public Optional<Leadership> leadership(long regionId) {
+    return context.directory().find(regionId).flatMap(peer -> peer.requests().leadership());
+  }
+
+  @Override
+  public void setClosed(long regionId, ClosedTimestamp closed) {
+    context.directory().find(regionId).ifPresent(peer -> peer.requests().setClosed(closed));
   }
 
   @Override

@@ -14,8 +14,7 @@ import java.util.Objects;
  * @param peer the addressed replica; a store id or peer id of 0 is not checked
  * @param term the required leader term; 0 accepts any term
  * @param replicaRead whether a follower may serve the read after getting a read index from the
- *     leader. Stale reads are served the same way, which is always correct; resolved timestamps are
- *     used only for change streams
+ *     leader
  * @param linearizable whether a lease read on the leader must include everything that a follower
  *     may already have returned. Versioned data does not need this, because locks cover writes that
  *     are not yet applied
@@ -37,8 +36,10 @@ public record RegionContext(
    * @param priority scheduling priority relative to other requests
    * @param times records when the request passes each stage
    * @param clusterId the cluster id that the caller expects; 0 if unspecified
+   * @param staleTs the timestamp of a stale read; otherwise 0
    */
-  public record Caller(Deadline deadline, Priority priority, RequestTimes times, long clusterId) {
+  public record Caller(
+      Deadline deadline, Priority priority, RequestTimes times, long clusterId, long staleTs) {
     public Caller {
       Objects.requireNonNull(deadline, "deadline");
       Objects.requireNonNull(priority, "priority");
@@ -67,7 +68,7 @@ public record RegionContext(
         term,
         replicaRead,
         false,
-        new Caller(deadline, Priority.NORMAL, RequestTimes.UNWATCHED, 0));
+        new Caller(deadline, Priority.NORMAL, RequestTimes.UNWATCHED, 0, 0));
   }
 
   /** Creates a context from its wire representation. */
@@ -77,9 +78,9 @@ public record RegionContext(
         context.getRegionEpoch(),
         context.getPeer(),
         context.getTerm(),
-        context.getReplicaRead() || context.getStaleRead(),
+        context.getReplicaRead(),
         false,
-        new Caller(deadline, priority(context), RequestTimes.UNWATCHED, context.getClusterId()));
+        new Caller(deadline, priority(context), RequestTimes.UNWATCHED, context.getClusterId(), 0));
   }
 
   private static Priority priority(Context context) {
@@ -129,7 +130,7 @@ public record RegionContext(
         term,
         replicaRead,
         linearizable,
-        new Caller(other, priority(), times(), caller.clusterId()));
+        new Caller(other, priority(), times(), caller.clusterId(), caller.staleTs()));
   }
 
   /** Returns a copy that records its stage times in {@code watch}. */
@@ -141,6 +142,18 @@ public record RegionContext(
         term,
         replicaRead,
         linearizable,
-        new Caller(deadline(), priority(), watch, caller.clusterId()));
+        new Caller(deadline(), priority(), watch, caller.clusterId(), caller.staleTs()));
+  }
+
+  /**
+   * Returns the context of a read at a timestamp. If the client has requested a stale read, any
+   * replica that has closed the timestamp serves it.
+   */
+  public RegionContext staleAt(Context context, long readTs) {
+    if (!context.getStaleRead()) {
+      return this;
+    }
+    Caller stale = new Caller(deadline(), priority(), times(), caller.clusterId(), readTs);
+    return new RegionContext(regionId, epoch, peer, term, replicaRead, linearizable, stale);
   }
 }

@@ -35,6 +35,9 @@ public interface RegionStore {
    * the whole store, so the caller must stay within the region's range, which is taken from the
    * same snapshot. The caller must close it.
    *
+   * <p>For a {@linkplain RegionContext#staleAt stale read} at a closed timestamp, any replica
+   * returns its current snapshot instead.
+   *
    * @return the snapshot; fails with {@link RegionErrorException}
    */
   CompletionStage<RegionSnapshot> snapshot(RegionContext request);
@@ -57,6 +60,12 @@ public interface RegionStore {
    * @throws RegionErrorException if the request fails a check
    */
   Optional<LeaderSnapshot> leaderSnapshot(RegionContext request);
+
+  /** Returns the state of the local replica if it is a leader, without waking the region. */
+  Optional<Leadership> leadership(long regionId);
+
+  /** Lets the local replica, if there is one, serve stale reads up to a closed timestamp. */
+  void setClosed(long regionId, ClosedTimestamp closed);
 
   /**
    * Reports that the local replica's stored data is corrupt. The replica is marked, stops serving

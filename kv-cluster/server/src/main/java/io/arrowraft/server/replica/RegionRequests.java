@@ -1,16 +1,20 @@
 package io.arrowraft.server.replica;
 
+import io.arrowraft.keys.Timestamps;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.RegionCommand;
 import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.raft.CommittedEntry;
+import io.arrowraft.raft.LeaderLease;
 import io.arrowraft.raft.ProposalResult;
 import io.arrowraft.raft.RaftGroup;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.server.region.BusyCause;
+import io.arrowraft.server.region.ClosedTimestamp;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.InvalidCommandException;
 import io.arrowraft.server.region.LeaderSnapshot;
+import io.arrowraft.server.region.Leadership;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -46,6 +50,7 @@ public final class RegionRequests {
   private final IndexReads indexReads;
   private final RegionReads opener;
   private final PendingIngests ingests;
+  private volatile ClosedTimestamp closed;
 
   public RegionRequests(ReplicaHost<?> host, Replica peer) {
     this.host = host;
@@ -67,15 +72,53 @@ public final class RegionRequests {
    *     locks; empty to skip that check
    */
   public CompletableFuture<RegionSnapshot> snapshot(RegionContext request, byte[] readDescription) {
-    RegionSnapshot underLease;
+    RegionSnapshot local;
     try {
-      underLease = snapshotUnderLease(request);
+      local = snapshotIfClosed(request);
+      local = local == null ? snapshotUnderLease(request) : local;
     } catch (RegionErrorException error) {
       return CompletableFuture.failedFuture(error);
     }
-    return underLease != null
-        ? CompletableFuture.completedFuture(underLease)
+    return local != null
+        ? CompletableFuture.completedFuture(local)
         : admit(result -> snapshotByIndex(request, readDescription, result));
+  }
+
+  /** Opens a snapshot for a stale read if its timestamp is closed. Returns null otherwise. */
+  private RegionSnapshot snapshotIfClosed(RegionContext request) {
+    long readTs = request.caller().staleTs();
+    ClosedTimestamp known = readTs == 0 ? null : closed;
+    if (known == null
+        || Timestamps.isAfter(readTs, known.timestamp())
+        || request.epoch().getVersion() != known.version()
+        || peer.view().isEmpty()) {
+      return null;
+    }
+    RequestChecks.address(request, host.storeId(), peer.peerId());
+    // This fails unless the snapshot has the request's version.
+    RegionSnapshot snapshot = opener.open(request, 0);
+    host.meters().onStaleRead();
+    return snapshot;
+  }
+
+  /** Implements {@link io.arrowraft.server.region.RegionStore#setClosed}. */
+  public void setClosed(ClosedTimestamp next) {
+    // The caller may have seen the index applied by an earlier replica of the region.
+    if (peer.view().filter(view -> view.appliedIndex() >= next.index()).isPresent()) {
+      closed = next;
+    }
+  }
+
+  /** Implements {@link io.arrowraft.server.region.RegionStore#leadership}. */
+  public Optional<Leadership> leadership() {
+    RaftGroup<Proposal> current = peer.group();
+    long term = current == null ? 0 : current.lease().lastTerm();
+    if (term == 0) {
+      return Optional.empty();
+    }
+    LeaderLease lease = current.lease();
+    Leadership state = new Leadership(term, lease.commitIndex(), lease.remainingNanos() > 0);
+    return lease.lastTerm() == term ? Optional.of(state) : Optional.empty();
   }
 
   /** Opens a snapshot on the calling thread if the lease is valid. Returns null otherwise. */

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class StoreMeters {
   private final Counter leaseReads;
   private final Counter indexReads;
+  private final Counter staleReads;
   private final Counter proposals;
   private final Counter appliedEntries;
   private final Counter appliedBytes;
@@ -25,6 +26,7 @@ public final class StoreMeters {
     apply = new ApplyMeters(meters);
     leaseReads = counter(meters, "reads_lease", "Reads served under the leader's lease");
     indexReads = counter(meters, "reads_index", "Reads that required a read index");
+    staleReads = counter(meters, "reads_stale", "Stale reads served at a closed timestamp");
     proposals = counter(meters, "proposals", "Raft commands proposed");
     appliedEntries = counter(meters, "applied_entries", "Raft log entries applied");
     appliedBytes = counter(meters, "applied_bytes", "Bytes of keys and values applied");
@@ -57,6 +59,10 @@ public final class StoreMeters {
 
   void onIndexRead() {
     indexReads.increment();
+  }
+
+  void onStaleRead() {
+    staleReads.increment();
   }
 
   void onProposal() {

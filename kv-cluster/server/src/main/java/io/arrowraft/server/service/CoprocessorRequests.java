@@ -122,7 +122,9 @@ final class CoprocessorRequests {
   }
 
   private CoprocessorEndpoint.Work work(Request request, RpcCall call) {
-    RegionContext region = gate.admit(request, request.getContext(), call);
+    RegionContext region =
+        gate.admit(request, request.getContext(), call)
+            .staleAt(request.getContext(), request.getStartTs());
     for (KeyRange range : request.getRangesList()) {
       gate.bound(range.getStart());
       gate.bound(range.getEnd());

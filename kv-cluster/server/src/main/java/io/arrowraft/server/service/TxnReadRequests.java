@@ -95,7 +95,9 @@ final class TxnReadRequests {
     return responder.respond(
         form,
         () -> {
-          RegionContext region = gate.admit(request, request.getContext(), call);
+          RegionContext region =
+              gate.admit(request, request.getContext(), call)
+                  .staleAt(request.getContext(), request.getVersion());
           Bytes key = Bytes.wrap(gate.key(request.getKey()));
           ReadView view =
               view(request.getContext(), request.getVersion(), request.getNeedCommitTs());
@@ -150,7 +152,9 @@ final class TxnReadRequests {
     return responder.respond(
         form,
         () -> {
-          RegionContext region = gate.admit(request, request.getContext(), call);
+          RegionContext region =
+              gate.admit(request, request.getContext(), call)
+                  .staleAt(request.getContext(), request.getVersion());
           List<Bytes> keys = keys(request.getKeysList());
           ReadView view =
               view(request.getContext(), request.getVersion(), request.getNeedCommitTs());
@@ -224,7 +228,9 @@ final class TxnReadRequests {
     return responder.respond(
         form,
         () -> {
-          RegionContext region = gate.admit(request, request.getContext(), call);
+          RegionContext region =
+              gate.admit(request, request.getContext(), call)
+                  .staleAt(request.getContext(), request.getVersion());
           TxnReads.Scan scan = scanOf(request);
           ReadView view = view(request.getContext(), request.getVersion());
           memoryLocks.observeRead(view.readTs());

@@ -39,6 +39,14 @@ public final class RaftSettings {
           .description(
               "Whether idle regions hibernate, which stops their Raft ticks and heartbeats.");
 
+  public static final Setting<Integer> HIBERNATE_TICKS =
+      Setting.integer("raftstore.hibernate-after-ticks", 50)
+          .unit("ticks")
+          .range(20, 1_000_000)
+          .description(
+              "Number of ticks without a request after which a region hibernates. It then has no lease, so"
+                  + " the next read waits for a round of heartbeats. Raise it if replicas are far apart.");
+
   public static final Setting<Long> ENTRY_SIZE =
       Setting.size("raftstore.raft-entry-max-size", RAFT.entryBytesMax())
           .range("8MiB", "32MiB")

@@ -6,6 +6,8 @@ import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.stale.CloseTimestampRequest;
+import io.arrowraft.proto.stale.CloseTimestampResponse;
 import io.arrowraft.proto.store.CheckConsistencyRequest;
 import io.arrowraft.proto.store.HandOverRegionRequest;
 import io.arrowraft.proto.store.HandOverRegionResponse;
@@ -20,6 +22,7 @@ import io.arrowraft.raft.grpc.RaftAddressResolver;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.server.consistency.ReplicaHash;
 import io.arrowraft.server.peer.OtherReplicas;
+import io.arrowraft.server.stale.ClosedTimestamps;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -82,6 +85,13 @@ final class RemoteReplicas implements OtherReplicas {
         .addressOf(storeId)
         .thenCompose(address -> client.call(address, StoreAdminService.HAND_OVER, request, TIMEOUT))
         .thenApply(HandOverRegionResponse::getBegun);
+  }
+
+  CompletionStage<CloseTimestampResponse> closeTimestamp(
+      long storeId, CloseTimestampRequest request) {
+    return addresses
+        .addressOf(storeId)
+        .thenCompose(address -> client.call(address, ClosedTimestamps.CLOSE, request, TIMEOUT));
   }
 
   CompletionStage<ListChunksResponse> listChunks(long storeId, ListChunksRequest request) {

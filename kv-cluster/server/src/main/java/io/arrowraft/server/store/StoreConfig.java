@@ -55,13 +55,6 @@ public record StoreConfig(
     implements StoreConfigBuilder.With {
 
   /**
-   * Idle ticks before a region hibernates: five seconds, or five election timeouts, at the default
-   * tick. A region that is used every few seconds keeps its lease. Waking a region costs the first
-   * reader one round of heartbeats.
-   */
-  private static final int HIBERNATE_TICKS = 50;
-
-  /**
    * Capacity used when none is configured. It is larger than any disk, so that the store reports
    * the size of its disk.
    */
@@ -205,7 +198,10 @@ public record StoreConfig(
         raft.withProposals(
                 raft.proposalsMax(), Math.toIntExact(settings.get(RaftSettings.ENTRY_SIZE)))
             .withLazyCommitNotice(true)
-            .withHibernation(settings.get(RaftSettings.HIBERNATE) ? HIBERNATE_TICKS : 0),
+            .withHibernation(
+                settings.get(RaftSettings.HIBERNATE)
+                    ? settings.get(RaftSettings.HIBERNATE_TICKS)
+                    : 0),
         RpcTransportOptions.defaults(),
         ServiceConfig.from(settings),
         new DiskOptions(

@@ -48,16 +48,20 @@ import io.arrowraft.server.region.RegionObserver;
 import io.arrowraft.server.region.RegionStore;
 import io.arrowraft.server.service.LimitErrors;
 import io.arrowraft.server.service.StoreServices;
+import io.arrowraft.server.stale.ClosedTimestamps;
+import io.arrowraft.server.stale.TimestampCloser;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.server.stream.ChangeStreams;
 import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.ReplicaReads;
+import io.arrowraft.server.txn.TimestampSync;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,6 +83,7 @@ public final class StoreNode implements AutoCloseable {
           HistoryGrpc.SERVICE_NAME,
           RoutesGrpc.SERVICE_NAME,
           ImportCopiesGrpc.SERVICE_NAME,
+          ClosedTimestamps.LIST.fullName(),
           RecoveryRecordKeeper.SURVEY.fullName());
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
@@ -127,6 +132,7 @@ public final class StoreNode implements AutoCloseable {
   private volatile RecoveryRecordKeeper recovery;
   private volatile PressureProbe pressure;
   private volatile GcWorker gc;
+  private volatile ClosedTimestamps closed;
 
   /**
    * Creates a store without a disk. It does nothing until {@link #start}.
@@ -330,6 +336,8 @@ public final class StoreNode implements AutoCloseable {
     bound.addAll(imports.services());
     bound.add(new StoreReportService(environment, services, regions.regions()).bind());
     bound.addAll(hosted);
+    closed = closedTimestamps(ident, memoryLocks, remote);
+    bound.add(closed.service());
     recovery =
         new RecoveryRecordKeeper(storage.data(), pd, transportLoop, worker, environment.time());
     bound.add(recovery.service(this::describe));
@@ -348,6 +356,19 @@ public final class StoreNode implements AutoCloseable {
                     forwarder.serve(RequestLimits.guard(bound, LimitErrors::ofCall)),
                     CALLED_BY_CLIENTS));
     return CompletableFuture.completedFuture(describe());
+  }
+
+  private ClosedTimestamps closedTimestamps(
+      StoreIdent ident, MemoryLocks memoryLocks, RemoteReplicas remote) {
+    EventLoop loop = environment.loops().newLoop("closed-timestamps");
+    Supplier<CompletableFuture<Long>> timestamps = () -> pd.timestamp().thenApply(Timestamp::value);
+    TimestampSync sync = new TimestampSync(regions(), memoryLocks, timestamps);
+    return new ClosedTimestamps(
+        regions(),
+        new TimestampCloser(regions(), memoryLocks, sync, loop),
+        new ClosedTimestamps.Links(ident.getClusterId(), timestamps, remote::closeTimestamp),
+        loop,
+        environment.time());
   }
 
   /** Returns the id of the store that leads the first region, which contains the empty key. */
@@ -518,6 +539,9 @@ public final class StoreNode implements AutoCloseable {
           }
           if (gc != null) {
             gc.stop();
+          }
+          if (closed != null) {
+            closed.stop();
           }
           if (imports != null) {
             imports.stop();

@@ -7,8 +7,10 @@ import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.metapb.RegionEpoch;
 import io.arrowraft.proto.store.StagedFile;
+import io.arrowraft.server.region.ClosedTimestamp;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.LeaderSnapshot;
+import io.arrowraft.server.region.Leadership;
 import io.arrowraft.server.region.RegionContext;
 import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionErrors;
@@ -177,6 +179,16 @@ public final class InMemoryRegions implements RegionStore {
     return leading && !isolated
         ? Optional.of(new LeaderSnapshot(snapshot(request).toCompletableFuture().join(), true))
         : Optional.empty();
+  }
+
+  @Override
+  public Optional<Leadership> leadership(long regionId) {
+    return Optional.empty();
+  }
+
+  @Override
+  public void setClosed(long regionId, ClosedTimestamp closed) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

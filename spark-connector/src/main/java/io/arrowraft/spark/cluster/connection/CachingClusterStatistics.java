@@ -17,8 +17,10 @@ import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.spark.error.ClusterFailures;
@@ -64,6 +66,7 @@ final class CachingClusterStatistics implements ClusterStatistics {
 
   private static final int ANALYZE_STREAMS = 8;
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration STALENESS_MAX = Duration.ofMinutes(1);
   private static final int CACHED_MAX = 256;
 
   private record Count(RangeSize size, RangeSize reported) {
@@ -84,6 +87,9 @@ final class CachingClusterStatistics implements ClusterStatistics {
   /** Statistics that this process has collected, but that its user may not write. */
   private final ExpiringCache<Long, TableStatistics> unsaved;
 
+  private final boolean isStale;
+  private final CachingClusterStatistics stale;
+
   CachingClusterStatistics(AsyncClient client, TableReaders readers, TimeSource time) {
     this.client = client;
     this.readers = readers;
@@ -93,6 +99,31 @@ final class CachingClusterStatistics implements ClusterStatistics {
     this.reportedSizes = new ExpiringCache<>(time, Duration.ofSeconds(1), CACHED_MAX);
     this.unsaved = new ExpiringCache<>(time, Duration.ofDays(1), CACHED_MAX);
     this.background = new BackgroundAnalysis(client, readers, this, time);
+    this.isStale = false;
+    this.stale = new CachingClusterStatistics(this, time);
+  }
+
+  /** Creates the statistics for stale reads, which have their own counts and sizes. */
+  private CachingClusterStatistics(CachingClusterStatistics current, TimeSource time) {
+    this.client = current.client;
+    this.readers = current.readers;
+    this.smallCounts = new ExpiringCache<>(time, Duration.ofSeconds(10), CACHED_MAX);
+    this.counts = new ExpiringCache<>(time, Duration.ofMinutes(5), CACHED_MAX);
+    this.reportedSizes = new ExpiringCache<>(time, Duration.ofSeconds(1), CACHED_MAX);
+    this.tables = current.tables;
+    this.unsaved = current.unsaved;
+    this.background = current.background;
+    this.isStale = true;
+    this.stale = this;
+  }
+
+  @Override
+  public ClusterStatistics stale() {
+    return stale;
+  }
+
+  private CompletableFuture<SnapshotReader> snapshot() {
+    return isStale ? client.transactions().staleSnapshot(STALENESS_MAX, "") : client.snapshot();
   }
 
   @Override
@@ -152,7 +183,9 @@ final class CachingClusterStatistics implements ClusterStatistics {
     PlanRequest plan = PlanRequest.of(keys).withRowsOnly(true);
     ReadLimits limits = ReadLimits.defaults().withTimeout(COUNT_TIMEOUT);
     try (TableReader reader =
-        readers.open(new ReadRequest(plan, ranges, client.await(client.timestamp()), limits))) {
+        readers.open(
+            new ReadRequest(plan, ranges, client.await(snapshot()).timestamp(), limits)
+                .withRouting(isStale ? ReplicaRouting.STALE : ReplicaRouting.AUTO))) {
       long rows = 0;
       for (Optional<ReadBatch> batch = reader.next();
           batch.isPresent();
@@ -189,8 +222,7 @@ final class CachingClusterStatistics implements ClusterStatistics {
   }
 
   private CompletableFuture<TableStatistics> load(long tableId) {
-    return client
-        .snapshot()
+    return snapshot()
         .thenCompose(now -> read(now, tableId))
         .thenApply(
             stored ->
@@ -220,7 +252,9 @@ final class CachingClusterStatistics implements ClusterStatistics {
   }
 
   private CompletableFuture<RangeSize> recentlyReported(long tableId) {
-    return ExpiringCache.load(reportedSizes, tableId, () -> reported(tableId));
+    return isStale
+        ? ExpiringCache.loadInBackground(reportedSizes, tableId, () -> reported(tableId))
+        : ExpiringCache.load(reportedSizes, tableId, () -> reported(tableId));
   }
 
   RangeSize currentlyReported(long tableId) {

@@ -12,6 +12,12 @@ import java.util.Optional;
 
 /** Access to row counts from the stores and to persisted table statistics. Thread-safe. */
 public interface ClusterStatistics {
+
+  /** Returns the statistics for planning a stale read, which avoid requests to other zones. */
+  default ClusterStatistics stale() {
+    return this;
+  }
+
   /**
    * Returns the size of the given ranges: counted where that is cheap, and otherwise as reported by
    * the regions.

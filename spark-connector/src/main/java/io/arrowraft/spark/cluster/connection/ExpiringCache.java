@@ -36,6 +36,29 @@ final class ExpiringCache<K, V> {
     entries.values().stream().map(Entry::key).filter(condition).forEach(entries::remove);
   }
 
+  /** Like {@link #load}, but returns an expired result while a new request replaces it. */
+  static <K, V> CompletableFuture<V> loadInBackground(
+      ExpiringCache<K, CompletableFuture<V>> cache, K key, Supplier<CompletableFuture<V>> request) {
+    Optional<CompletableFuture<V>> expired =
+        cache.renew(key).filter(known -> !known.isCompletedExceptionally());
+    if (expired.isEmpty()) {
+      return load(cache, key, request);
+    }
+    CompletableFuture<V> started = request.get();
+    started.thenRun(() -> cache.put(key, started));
+    return expired.get();
+  }
+
+  /** Restarts the time to live of an expired entry, and returns its value. */
+  private synchronized Optional<V> renew(K key) {
+    Optional<V> expired =
+        get(key).isPresent()
+            ? Optional.empty()
+            : Optional.ofNullable(entries.get(key)).map(Entry::value);
+    expired.ifPresent(value -> put(key, value));
+    return expired;
+  }
+
   /** Returns a cached request, which may still be running, or starts a new one if it has failed. */
   static <K, V> CompletableFuture<V> load(
       ExpiringCache<K, CompletableFuture<V>> cache, K key, Supplier<CompletableFuture<V>> request) {

@@ -8,6 +8,7 @@ import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.RangeStatistics;
 import io.arrowraft.runtime.TimeSource;
+import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,10 +31,36 @@ public final class RangeSizes {
 
   private final AsyncClient client;
   private final ExpiringCache<Lookup, CompletableFuture<List<RegionSlice>>> recent;
+  private final ExpiringCache<Long, CompletableFuture<List<RegionSlice>>> ofTables;
 
   RangeSizes(AsyncClient client, TimeSource time) {
     this.client = client;
     this.recent = new ExpiringCache<>(time, Duration.ofSeconds(10), 256);
+    this.ofTables = new ExpiringCache<>(time, Duration.ofSeconds(10), 256);
+  }
+
+  /**
+   * Returns the cached regions of ranges of one table, each with the table's average size. Only the
+   * first call for a table waits for the placement driver.
+   */
+  public CompletableFuture<List<RegionSlice>> cached(List<KeyRange> ranges) {
+    if (ranges.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    long table = TableKeys.tableIdOf(ranges.get(0).start().toByteArray()).orElseThrow();
+    KeyRange keys = KeyRange.of(TableKeys.tablePrefix(table), TableKeys.tablePrefix(table + 1));
+    return ExpiringCache.loadInBackground(
+            ofTables, table, () -> current(List.of(keys), ReplicaRouting.STALE))
+        .thenCompose(
+            all -> {
+              long bytes = all.stream().mapToLong(RegionSlice::estimatedBytes).sum() / all.size();
+              long rows = all.stream().mapToLong(RegionSlice::estimatedKeys).sum() / all.size();
+              return client
+                  .coprocessor()
+                  .regionsOf(ranges, ReplicaRouting.STALE)
+                  .thenApply(
+                      targets -> targets.stream().map(each -> share(each, bytes, rows)).toList());
+            });
   }
 
   /** Like {@link #current}, but the boundaries and sizes may be ten seconds old. */

@@ -3,6 +3,7 @@ package io.arrowraft.sql.execute;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.ScanHost;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -60,7 +61,8 @@ public final class LocalExecutor {
             .maximumSize(engine.settings().get(SqlSettings.COMPILED_PLANS_MAX))
             .executor(Runnable::run)
             .build();
-    this.sizes = new StoredSizes(() -> ConnectedCluster.at(engine.location()));
+    this.sizes =
+        new StoredSizes(stale -> ConnectedCluster.at(engine.location(), ScanHost.SPARK, stale));
 
     this.rowsRead =
         Counter.builder("arrowraft_sql_local_rows_read_total")

@@ -102,7 +102,9 @@ final class CoprocessorRoute implements AutoCloseable {
 
   private TikvCluster cluster(StatementContext context, Optional<UncommittedRows> uncommitted) {
     return ConnectedCluster.at(
-        context.engine().location(), new Host(regions, context.query(), uncommitted));
+        context.engine().location(),
+        new Host(regions, context.query(), uncommitted),
+        context.reads().isStale());
   }
 
   /** One execution of a query. It starts with the first request for rows or batches. */

@@ -132,11 +132,11 @@ final class RouteSelector {
     if (tables.isEmpty()) {
       return execution.estimateRowsRead();
     }
-    long known = local.sizes().rowsOfSmallTables(tables, false, context.startMicros());
+    long known = local.sizes().rowsOfSmallTables(tables, false, context);
     long rows = known <= localRowsMax ? known : execution.estimateRowsRead();
     return rows <= localRowsMax
         ? rows
-        : Math.min(rows, local.sizes().rowsOfSmallTables(tables, true, context.startMicros()));
+        : Math.min(rows, local.sizes().rowsOfSmallTables(tables, true, context));
   }
 
   private Choice analytical(CoprocessorRoute.Execution execution, long localRows) {

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.ScanHost;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.shared.ConnectorRules;
@@ -80,7 +81,6 @@ final class SparkRoute implements AutoCloseable {
   private final EngineContext engine;
   private final SparkApplication application;
   private final AnalyticsQueue queue;
-  private final PlanBinder binder;
 
   /** Creating a session takes longer than a small job, so queries share one for each time zone. */
   private final Cache<Object, SparkSession> sessions =
@@ -89,15 +89,18 @@ final class SparkRoute implements AutoCloseable {
   SparkRoute(EngineContext engine, AnalyticsQueue queue) {
     this.engine = engine;
     this.queue = queue;
-    TikvCluster cluster = ConnectedCluster.at(engine.location());
-    // A pushed join would buffer rows in the server, outside the statement's memory limit.
-    this.binder =
-        new PlanBinder(
-            cluster,
-            table -> cluster,
-            engine.settings(),
-            Map.of(ConnectorOption.PUSH_JOINS.key(), "false"));
     this.application = new SparkApplication(engine.settings());
+  }
+
+  private PlanBinder binder(StatementContext context) {
+    TikvCluster cluster =
+        ConnectedCluster.at(engine.location(), ScanHost.SPARK, context.reads().isStale());
+    // A pushed join would buffer rows in the server, outside the statement's memory limit.
+    return new PlanBinder(
+        cluster,
+        table -> cluster,
+        engine.settings(),
+        Map.of(ConnectorOption.PUSH_JOINS.key(), "false"));
   }
 
   /** Runs the analyzed plan of a query. Spark optimizes it, but resolves no names. */
@@ -136,7 +139,7 @@ final class SparkRoute implements AutoCloseable {
 
   private Limited bind(QueryPlan plan, Object[] parameters, StatementContext context) {
     LogicalPlan bound =
-        binder.bind(plan.analyzed(), parameters, context.reader().timestamp().value());
+        binder(context).bind(plan.analyzed(), parameters, context.reader().timestamp().value());
     return SessionlessSpark.withSettingsOf(
         context, () -> ValueBudget.forPlanning(context).apply(() -> ExpressionLimits.apply(bound)));
   }

@@ -2,10 +2,12 @@ package io.arrowraft.sql.session;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.arrowraft.catalog.Tables;
 import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.catalog.session.SessionRecords;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.proto.pd.SessionSummary;
 import io.arrowraft.runtime.Deadline;
@@ -139,7 +141,7 @@ public final class SessionRegistry implements AutoCloseable {
 
   private static SessionSummary summary(ClientSession session) {
     RunningStatement statement = session.running();
-    TransactionalReader transaction = session.transaction().started();
+    TransactionalReader transaction = session.transaction().snapshot();
     return SessionSummary.newBuilder()
         .setId(session.id())
         .setUser(session.user().name())
@@ -159,7 +161,12 @@ public final class SessionRegistry implements AutoCloseable {
   TableHandle table(TableName name, StatementContext statement) {
     TableHandle handle = handles.getIfPresent(name);
     if (handle == null) {
-      handle = statement.await(engine.client().tables().open(name.toString()));
+      Tables tables = engine.client().tables();
+      handle =
+          statement.await(
+              statement.reads().isStale()
+                  ? tables.open(name, (SnapshotReader) statement.reader())
+                  : tables.open(name.toString()));
       handles.put(name, handle);
     }
     return handle;
@@ -249,7 +256,7 @@ public final class SessionRegistry implements AutoCloseable {
     try {
       for (ClientSession session : sessions.values()) {
         RunningStatement statement = session.running();
-        TransactionalReader transaction = session.transaction().started();
+        TransactionalReader transaction = session.transaction().snapshot();
         readers.add(transaction);
         Timestamp pinned = session.transaction().pinned(session.tableLocks());
         Timestamp ofLocks = pinned != null ? pinned : session.tableLocks().readAt();

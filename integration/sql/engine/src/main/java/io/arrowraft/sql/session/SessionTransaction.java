@@ -9,6 +9,7 @@ import io.arrowraft.kv.KvClient;
 import io.arrowraft.kv.txn.LatestValue;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.Savepoint;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -56,6 +57,9 @@ public final class SessionTransaction {
 
   /** The snapshot of a global read lock that the open transaction shares; otherwise null. */
   private volatile Timestamp shared;
+
+  /** The snapshot of a READ ONLY transaction that allows stale reads; otherwise null. */
+  private volatile SnapshotReader stale;
 
   /** A savepoint, whose position is null if the cluster's transaction had not yet started. */
   private record NamedSavepoint(String name, Savepoint position) {}
@@ -167,6 +171,16 @@ public final class SessionTransaction {
       return client.transactions().snapshotAt(pinned, caller);
     }
     boolean snapshotPerStatement = !open || isReadCommitted();
+    if (stale != null) {
+      return stale;
+    }
+    Duration stalenessMax = statement.reads().stalenessMax();
+    if (started == null && !stalenessMax.isZero()) {
+      SnapshotReader reader =
+          statement.await(client.transactions().staleSnapshot(stalenessMax, caller));
+      stale = snapshotPerStatement ? null : reader;
+      return reader;
+    }
     if (started == null) {
       return snapshotPerStatement && !statement.isWriting()
           ? client.transactions().snapshotAt(statement.await(client.timestamp()), caller)
@@ -209,9 +223,15 @@ public final class SessionTransaction {
     return started;
   }
 
+  /** Returns the snapshot that the open transaction holds, or null. Any thread may call it. */
+  TransactionalReader snapshot() {
+    TransactionalReader own = stale;
+    return own != null ? own : started;
+  }
+
   /** Returns whether a transaction holds a snapshot. Any thread may call it. */
   public boolean hasStarted() {
-    return started != null;
+    return snapshot() != null;
   }
 
   /** Reserves the heap that the transaction's writes and locks occupy until it ends, or fails. */
@@ -282,6 +302,7 @@ public final class SessionTransaction {
     boolean wait = mayHoldLocks;
     started = null;
     shared = null;
+    stale = null;
     open = false;
     mayHoldLocks = false;
     readCommitted = null;

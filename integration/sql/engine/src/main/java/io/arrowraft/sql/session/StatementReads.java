@@ -4,11 +4,13 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.LatestValue;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.StatementReader;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,9 +43,36 @@ public final class StatementReads {
   private TableSchema assumed;
 
   private BooleanSupplier isStillCurrent;
+  private Duration stalenessMax = Duration.ZERO;
 
   StatementReads(RunningStatement statement) {
     this.statement = statement;
+  }
+
+  /**
+   * Lets a query read a stale snapshot if its session has requested that. A session that has
+   * temporary tables or table locks relies on seeing its own writes.
+   */
+  public void allowStale() {
+    ClientSession session = statement.session();
+    long seconds = session.variables().number(SystemVariable.ARROWRAFT_MAX_STALENESS);
+    if (seconds > 0
+        && (session.transaction().isAutocommit() || session.transaction().isReadOnly())
+        && session.temporaryTables().visible().isEmpty()
+        && !session.tableLocks().holdsAny()) {
+      stalenessMax = Duration.ofSeconds(seconds);
+    }
+  }
+
+  /** Returns how stale the statement's snapshot may be. */
+  Duration stalenessMax() {
+    return stalenessMax;
+  }
+
+  /** Returns whether the statement reads a stale snapshot. */
+  public boolean isStale() {
+    return (stalenessMax.isZero() ? snapshot : snapshot()) instanceof SnapshotReader reader
+        && reader.isStale();
   }
 
   /** See {@link StatementContext#reader}. */
@@ -77,6 +106,7 @@ public final class StatementReads {
         statement.isOptimistic()
                 && !statement.isWriting()
                 && snapshot == null
+                && stalenessMax.isZero()
                 && pinnedByLock().isEmpty()
                 && statement.table(schema.tableName()).isLeased(schema)
             ? schema

@@ -28,6 +28,7 @@ public final class SystemVariable {
       ALL.stream().collect(Collectors.toMap(SystemVariable::sqlName, variable -> variable));
 
   public static final SystemVariable ARROWRAFT_DIALECT = named("arrowraft_dialect");
+  public static final SystemVariable ARROWRAFT_MAX_STALENESS = named("arrowraft_max_staleness");
   public static final SystemVariable AUTOCOMMIT = named("autocommit");
   public static final SystemVariable CHARACTER_SET_CLIENT = named("character_set_client");
   public static final SystemVariable CHARACTER_SET_CONNECTION = named("character_set_connection");

@@ -187,6 +187,10 @@ public final class TableLocks {
     }
   }
 
+  boolean holdsAny() {
+    return !locked.isEmpty();
+  }
+
   /** Returns false if {@link #beforeWrite} would do nothing for any table. */
   public boolean restrictsWrites() {
     return !locked.isEmpty() || !registry.writeLocks().isEmpty();

@@ -141,7 +141,7 @@ public final class Simulation {
                 new SetWorkload(world::nowNanos, ELEMENTS_MAX),
                 new AppendWorkload(world::nowNanos, ELEMENTS_MAX),
                 new LongForkWorkload(GROUPS_MAX),
-                new MonotonicWorkload(),
+                new MonotonicWorkload(world::nowNanos),
                 new SwapWorkload(world::nowNanos, SWAPPED_REGISTERS),
                 new RawWorkload(world::nowNanos, RAW_KEYS_MAX),
                 new RegisterWorkload(world::nowNanos, REGISTERS),

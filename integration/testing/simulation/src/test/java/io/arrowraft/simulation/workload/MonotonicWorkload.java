@@ -11,6 +11,7 @@ import io.arrowraft.simulation.check.CounterHistory;
 import io.arrowraft.simulation.check.CounterHistory.Found;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.Violation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +19,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Runs transactions that read and increment several counters each. Readers read all counters,
- * sometimes at an older timestamp. Each value includes the id of its writer.
+ * sometimes at an older timestamp or with a stale snapshot. Each value includes the id of its
+ * writer.
  */
 public final class MonotonicWorkload implements Workload {
   private static final int COUNTERS = 5;
@@ -31,6 +35,16 @@ public final class MonotonicWorkload implements Workload {
   private final CounterHistory history = new CounterHistory();
   private final RecentReadTimestamps remembered = new RecentReadTimestamps();
   private long nextWriter = CounterHistory.NO_WRITER + 1;
+  private final LongSupplier nowNanos;
+
+  /** The highest commit timestamp that had been acknowledged by each time. */
+  private final TreeMap<Long, Long> acknowledged = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
+
+  private final List<Violation> tooStale = new ArrayList<>();
+
+  public MonotonicWorkload(LongSupplier nowNanos) {
+    this.nowNanos = nowNanos;
+  }
 
   /** One incrementing transaction. It does not start to commit before {@link #made} is called. */
   private final class Count {
@@ -64,6 +78,8 @@ public final class MonotonicWorkload implements Workload {
       OperationOutcome outcome = Outcomes.of(failure);
       if (outcome == OperationOutcome.OK) {
         history.committed(writer, committed.value());
+        acknowledged.put(
+            nowNanos.getAsLong(), Math.max(acknowledged.lastEntry().getValue(), committed.value()));
       } else if (commits && outcome == OperationOutcome.FAILED) {
         history.failed(writer);
       }
@@ -92,6 +108,9 @@ public final class MonotonicWorkload implements Workload {
       return remembered.readAt(
           earlier.get(), timestamp -> read(client.snapshotAt(timestamp), all()).thenRun(() -> {}));
     }
+    if (dice >= 75) {
+      return readStale(client, Duration.ofMillis(random.nextInt(600, 5_000)));
+    }
     Count count = new Count(some(random));
     CompletableFuture<Timestamp> committed =
         random.nextBoolean() ? optimistic(client, count) : pessimistic(client, count);
@@ -111,7 +130,29 @@ public final class MonotonicWorkload implements Workload {
 
   @Override
   public List<Violation> check() {
-    return history.check();
+    return Stream.concat(history.check().stream(), tooStale.stream()).toList();
+  }
+
+  /** Checks the bound of a stale snapshot (rule 77). The history checks its content. */
+  private CompletableFuture<Void> readStale(AsyncClient client, Duration bound) {
+    // The nodes measure the bound on clocks that drift.
+    long required =
+        acknowledged.floorEntry(nowNanos.getAsLong() - bound.toNanos() * 11 / 10).getValue();
+    return client
+        .transactions()
+        .staleSnapshot(bound, "")
+        .thenCompose(
+            snapshot -> {
+              if (snapshot.timestamp().value() < required) {
+                tooStale.add(
+                    new Violation(
+                        name(),
+                        "a snapshot at %d with the bound %s omits the commit at %d"
+                            .formatted(snapshot.timestamp().value(), bound, required)));
+              }
+              return read(snapshot, all());
+            })
+        .thenRun(() -> {});
   }
 
   private CompletableFuture<Timestamp> optimistic(AsyncClient client, Count count) {

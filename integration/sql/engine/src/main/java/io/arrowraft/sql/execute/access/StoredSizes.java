@@ -6,12 +6,13 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.statistics.RangeSize;
+import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** Estimates the sizes of tables and key ranges with the connector's statistics. Thread-safe. */
 public final class StoredSizes {
@@ -30,9 +31,10 @@ public final class StoredSizes {
 
   private final Cache<KeyRange, Count> recent =
       Caffeine.newBuilder().maximumSize(REUSED_COUNTS_MAX).executor(Runnable::run).build();
-  private final Supplier<TikvCluster> cluster;
+  private final Function<Boolean, TikvCluster> cluster;
 
-  public StoredSizes(Supplier<TikvCluster> cluster) {
+  /** Creates the estimator from a function that returns the cluster, for stale reads or others. */
+  public StoredSizes(Function<Boolean, TikvCluster> cluster) {
     this.cluster = cluster;
   }
 
@@ -47,12 +49,12 @@ public final class StoredSizes {
    *
    * @param mayCount whether the stores may be called for a table without a recent count
    */
-  public long rowsOfSmallTables(List<KeyRange> tables, boolean mayCount, long nowMicros) {
+  public long rowsOfSmallTables(List<KeyRange> tables, boolean mayCount, StatementContext context) {
     long total = 0;
     for (KeyRange table : tables) {
-      Count known = recent(table, nowMicros);
+      Count known = recent(table, context);
       if (known == null && mayCount) {
-        known = count(List.of(table), SMALL_ROWS_MAX + 1, nowMicros);
+        known = count(List.of(table), SMALL_ROWS_MAX + 1, context);
       }
       if (known == null || known.lowerBound() || known.rows() > SMALL_ROWS_MAX) {
         return Long.MAX_VALUE;
@@ -63,14 +65,16 @@ public final class StoredSizes {
   }
 
   /** Returns a recent count, or null. */
-  private Count recent(KeyRange range, long nowMicros) {
+  private Count recent(KeyRange range, StatementContext context) {
     Count known = recent.getIfPresent(range);
-    return known != null && Math.abs(nowMicros - known.micros()) < REUSED_MICROS ? known : null;
+    return known != null && Math.abs(context.startMicros() - known.micros()) < REUSED_MICROS
+        ? known
+        : null;
   }
 
-  private Count count(List<KeyRange> ranges, long limit, long nowMicros) {
-    RangeSize size = cluster.get().statistics().count(ranges, limit);
-    return remember(ranges, new Count(size.rows(), !size.counted(), nowMicros));
+  private Count count(List<KeyRange> ranges, long limit, StatementContext context) {
+    RangeSize size = cluster.apply(context.reads().isStale()).statistics().count(ranges, limit);
+    return remember(ranges, new Count(size.rows(), !size.counted(), context.startMicros()));
   }
 
   private Count remember(List<KeyRange> ranges, Count count) {
@@ -83,20 +87,22 @@ public final class StoredSizes {
   /**
    * @param index the index whose entries the ranges contain, or null if they contain rows
    */
-  double rows(TableSchema table, IndexSchema index, List<KeyRange> ranges, long nowMicros) {
-    Count known = ranges.size() == 1 ? recent(ranges.get(0), nowMicros) : null;
+  double rows(
+      TableSchema table, IndexSchema index, List<KeyRange> ranges, StatementContext context) {
+    Count known = ranges.size() == 1 ? recent(ranges.get(0), context) : null;
     if (known == null || known.lowerBound()) {
-      known = count(ranges, COUNTED_MAX, nowMicros);
+      known = count(ranges, COUNTED_MAX, context);
     }
     if (known.lowerBound()) {
-      long rows = Math.max(COUNTED_MAX, estimate(table, index, ranges).rows());
-      known = remember(ranges, new Count(rows, false, nowMicros));
+      long rows = Math.max(COUNTED_MAX, estimate(table, index, ranges, context).rows());
+      known = remember(ranges, new Count(rows, false, context.startMicros()));
     }
     return (double) known.rows();
   }
 
-  private RangeSize estimate(TableSchema table, IndexSchema index, List<KeyRange> ranges) {
-    TikvCluster source = cluster.get();
+  private RangeSize estimate(
+      TableSchema table, IndexSchema index, List<KeyRange> ranges, StatementContext context) {
+    TikvCluster source = cluster.apply(context.reads().isStale());
     if (index != null) {
       return source.statistics().size(source.regions(ranges));
     }

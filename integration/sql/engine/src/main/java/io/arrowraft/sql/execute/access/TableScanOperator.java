@@ -375,9 +375,8 @@ public final class TableScanOperator extends LocalOperator {
     if (run.assumedRangeRows() >= 0 && !best.isSliceOfIntegers()) {
       return (double) run.assumedRangeRows();
     }
-    long now = run.context().startMicros();
     if (hasDeferredKeys()) {
-      return sizes.rows(table, null, List.of(TableKeys.tableRange(table.tableId())), now);
+      return sizes.rows(table, null, List.of(TableKeys.tableRange(table.tableId())), run.context());
     }
     Choice choice = choose();
     estimated = choice;
@@ -393,7 +392,7 @@ public final class TableScanOperator extends LocalOperator {
     // A wide span is evidence against the last execution, unless the range is open.
     return run.assumedRangeRows() >= 0 && Double.isInfinite(span)
         ? (double) run.assumedRangeRows()
-        : sizes.rows(table, path.index(), keys.ranges(), now);
+        : sizes.rows(table, path.index(), keys.ranges(), run.context());
   }
 
   @Override

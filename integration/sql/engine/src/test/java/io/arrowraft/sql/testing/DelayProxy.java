@@ -1,4 +1,4 @@
-package io.arrowraft.e2e.fault;
+package io.arrowraft.sql.testing;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +53,7 @@ public final class DelayProxy implements AutoCloseable {
    *
    * @param host the address to listen on; the server is at 127.0.0.1
    */
-  static DelayProxy start(String host, int port, long seed) throws IOException {
+  public static DelayProxy start(String host, int port, long seed) throws IOException {
     return start(new ServerSocket(port, 128, InetAddress.getByName(host)), port, seed);
   }
 
@@ -76,7 +76,7 @@ public final class DelayProxy implements AutoCloseable {
    * Delays each subsequent chunk by a random number of milliseconds in this range, without
    * reordering.
    */
-  void delay(int min, int max) {
+  public void delay(int min, int max) {
     minMillis = min;
     maxMillis = max;
   }
