@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.change.JobProgress;
 import io.arrowraft.catalog.change.SchemaJob;
+import io.arrowraft.catalog.lease.SchemaLease;
 import io.arrowraft.catalog.reclaim.DeleteRangeTasks;
 import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.error.ErrorCode;
@@ -131,7 +132,7 @@ class ParallelBackfillTest {
     fixture.world.await(fixture.tables.dropTable(PEOPLE));
     DeleteRangeTasks reclaims = new DeleteRangeTasks(fixture.client.transactions());
     fixture.world.await(reclaims.sweep());
-    fixture.world.advance(Duration.ofSeconds(3));
+    fixture.world.advance(SchemaLease.LENGTH.plusSeconds(1));
     fixture.cluster.passSafePoint(fixture.world.await(fixture.client.timestamp()));
     assertThat(fixture.world.await(reclaims.sweep())).isZero();
 

@@ -4,6 +4,7 @@ import static io.arrowraft.catalog.SchemaChangeFixture.PEOPLE;
 import static io.arrowraft.catalog.SchemaChangeFixture.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.catalog.lease.SchemaLease;
 import io.arrowraft.catalog.row.RowEdit;
 import io.arrowraft.catalog.row.RowQuery;
 import io.arrowraft.catalog.row.TableHandle;
@@ -17,7 +18,6 @@ import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TaskWriteSet;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -159,7 +159,7 @@ class SchemaBindingTest {
   void failsDistributedCommitInAnotherProcessAfterTableIsRecreated() {
     DistributedTransaction all = readyToCommit();
     world.await(tables.dropTable(PEOPLE));
-    world.advance(Duration.ofSeconds(5));
+    world.advance(SchemaLease.LENGTH.multipliedBy(2).plusSeconds(1));
     world.await(tables.changes().reclaim());
     fixture.people(0);
     DistributedTransaction other =

@@ -182,7 +182,7 @@ class SchemaFenceTest {
     fixture.people(5);
     OptimisticTransaction transaction = begun(writer(CommitModes.twoPhase()));
     fixture.world.await(fixture.tables.dropTable(PEOPLE));
-    fixture.world.advance(Duration.ofSeconds(3));
+    fixture.world.advance(SchemaLease.LENGTH.plusSeconds(1));
     assertFails(
         () -> fixture.world.await(transaction.commit()), ErrorCode.SCHEMA_CHANGED, "dropped");
   }

@@ -3,6 +3,7 @@ package io.arrowraft.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.catalog.lease.SchemaLease;
 import io.arrowraft.catalog.record.MetaKeys;
 import io.arrowraft.catalog.row.LoadOptions;
 import io.arrowraft.catalog.row.RowPage;
@@ -70,7 +71,7 @@ class TablesTest {
     assertFails(() -> world.await(tables.open("shop.orders")), ErrorCode.UNKNOWN_TABLE);
     assertThat(world.await(tables.tables("shop"))).hasSize(1);
     world.await(tables.changes().resume());
-    world.advance(Duration.ofSeconds(3));
+    world.advance(SchemaLease.LENGTH.plusSeconds(1));
     cluster.passSafePoint(world.await(client.timestamp()));
     world.await(tables.changes().resume());
     Bytes start = Bytes.wrap(TableKeys.tablePrefix(orders.tableId()));

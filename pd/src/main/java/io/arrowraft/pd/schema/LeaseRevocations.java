@@ -19,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
 public final class LeaseRevocations {
   private static final int MAILBOXES_MAX = 65_536;
 
+  /** Shorter than the timeout of a client's attempt. */
+  private static final Duration WATCH_MAX = Duration.ofSeconds(2);
+
   /** The revocations that a holder has not received, and its waiting request, which may be null. */
   private static final class Mailbox {
     final Map<Long, Long> revokedBefore = new TreeMap<>();
@@ -81,9 +84,7 @@ public final class LeaseRevocations {
     }
   }
 
-  /**
-   * Returns a holder's revocations by table id, after waiting for one for the length of a lease.
-   */
+  /** Returns a holder's revocations by table id, after waiting a while for one. */
   public CompletableFuture<Map<Long, Long>> watch(Holder holder) {
     Mailbox mailbox = mailboxes.computeIfAbsent(holder, absent -> new Mailbox());
     if (mailbox.watcher != null) {
@@ -91,7 +92,7 @@ public final class LeaseRevocations {
     }
     mailbox.watcher =
         mailbox.revokedBefore.isEmpty()
-            ? after(SchemaLeaseRegistry.LEASE)
+            ? after(WATCH_MAX)
             : CompletableFuture.completedFuture(null);
     return mailbox.watcher.thenApply(
         over -> {

@@ -18,7 +18,7 @@ public final class SchemaLeaseRegistry {
   public static final int TABLES_MAX = 65_536;
 
   /** The length of a lease, after which the registry stops tracking its holder. */
-  public static final Duration LEASE = Duration.ofSeconds(2);
+  public static final Duration LEASE = Duration.ofSeconds(4);
 
   private static final int HOLDERS_MAX = 4 * TABLES_MAX;
 

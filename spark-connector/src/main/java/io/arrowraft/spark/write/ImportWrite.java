@@ -35,9 +35,9 @@ import org.apache.spark.sql.connector.write.WriterCommitMessage;
  * A write whose rows will be the table's only rows. They are imported under a new table id, which
  * replaces the old one on commit. Confined to the statement's thread.
  *
- * <p>That swap blocks the table's writers for two seconds, which is not worthwhile for a small
- * append. The size is not known in advance, so a task with few rows returns them to the driver. If
- * all tasks do so, the driver writes the rows in an ordinary transaction.
+ * <p>That swap blocks the table's writers for up to a schema lease, which is not worthwhile for a
+ * small append. The size is not known in advance, so a task with few rows returns them to the
+ * driver. If all tasks do so, the driver writes the rows in an ordinary transaction.
  */
 public final class ImportWrite
     implements RequiresDistributionAndOrdering, BatchWrite, TargetReads.Holder {

@@ -17,11 +17,16 @@ import io.arrowraft.table.TableSchema;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Client-side cache of one table's schema. */
 public final class SchemaCache {
+  private static final Logger LOG = LoggerFactory.getLogger(SchemaCache.class);
+
   private final Transactions transactions;
   private final SchemaLeases leases;
   private final TableName name;
@@ -30,6 +35,9 @@ public final class SchemaCache {
 
   /** The schema of the last stale snapshot that had to read it; null before the first. */
   private volatile LoadedSchema ofStaleReads;
+
+  /** The latest lease whose renewal has been started. */
+  private final AtomicReference<SchemaLease> renewed = new AtomicReference<>();
 
   /**
    * Creates a cache.
@@ -78,12 +86,32 @@ public final class SchemaCache {
 
   private SchemaLease leaseOf(TableSchema schema) {
     LoadedSchema known = latest;
-    return known != null
-            && known.isVersion(schema)
-            && !known.lease().isRevoked()
-            && transactions.estimatedMillis() < known.lease().end().physicalMillis()
-        ? known.lease()
-        : null;
+    if (known == null || !known.isVersion(schema) || known.lease().isRevoked()) {
+      return null;
+    }
+    long now = transactions.estimatedMillis();
+    if (now >= known.lease().end().physicalMillis()) {
+      return null;
+    }
+    renewIfDue(known.lease(), now);
+    return known.lease();
+  }
+
+  /** Reloads the schema in the background, once for each lease. */
+  private void renewIfDue(SchemaLease lease, long nowMillis) {
+    if (nowMillis - lease.start().physicalMillis() < SchemaLease.RENEWAL_AGE.toMillis()
+        || renewed.getAndSet(lease) == lease) {
+      return;
+    }
+    reload()
+        .exceptionally(
+            failure -> {
+              if (isNoTable(failure)) {
+                lease.revoke();
+              }
+              LOG.debug("Failed to renew the schema lease of {} early", name, Async.cause(failure));
+              return null;
+            });
   }
 
   /**
@@ -121,10 +149,14 @@ public final class SchemaCache {
   CompletableFuture<LoadedSchema> loadedAt(TransactionalReader reader) {
     LoadedSchema known = latest;
     Timestamp timestamp = reader.timestamp();
+    boolean stale = reader instanceof SnapshotReader snapshot && snapshot.isStale();
     if (known != null && known.isValidAt(timestamp)) {
+      if (!stale) {
+        renewIfDue(known.lease(), timestamp.physicalMillis());
+      }
       return CompletableFuture.completedFuture(known);
     }
-    if (reader instanceof SnapshotReader snapshot && snapshot.isStale()) {
+    if (stale) {
       // A lease would take requests to other zones. Stale snapshots share few timestamps instead.
       LoadedSchema last = ofStaleReads;
       return last != null && last.isValidAt(timestamp)

@@ -13,7 +13,13 @@ public final class SchemaLease {
    * The length of every lease. It is deliberately not configurable: a client that assumed a longer
    * lease could commit with a superseded schema.
    */
-  public static final Duration LENGTH = Duration.ofSeconds(2);
+  public static final Duration LENGTH = Duration.ofSeconds(4);
+
+  /**
+   * The age at which a lease in use is renewed. The rest of it outlasts a failover of the catalog's
+   * region, which therefore does not pause other tables.
+   */
+  static final Duration RENEWAL_AGE = Duration.ofSeconds(1);
 
   private final long tableId;
   private final Timestamp start;

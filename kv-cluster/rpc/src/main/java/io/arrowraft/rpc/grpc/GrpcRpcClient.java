@@ -24,6 +24,9 @@ import java.util.function.Supplier;
 
 /** A gRPC client with one channel per address. Thread-safe. */
 public final class GrpcRpcClient implements RpcClient, AutoCloseable {
+  /** Limits what a forwarding node buffers for each stream whose caller has stopped reading. */
+  private static final int FORWARDED_WINDOW_BYTES = 128 << 10;
+
   private final GrpcTransportOptions options;
   private final IoThreads ioThreads;
   private final boolean ownsThreads;
@@ -201,7 +204,13 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     boolean forwarded = headers.containsKey(GrpcCall.headerKey(ForwardedCaller.CALLER_HEADER));
     return channels.computeIfAbsent(
         forwarded ? "forwarded " + address : address,
-        key -> PeerChannel.open(address, ioThreads, options, tls));
+        key ->
+            PeerChannel.open(
+                address,
+                ioThreads,
+                options,
+                forwarded ? FORWARDED_WINDOW_BYTES : options.flowControlWindowBytes(),
+                tls));
   }
 
   private static CallOptions options(Duration timeout) {

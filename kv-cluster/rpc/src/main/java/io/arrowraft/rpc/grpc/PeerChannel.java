@@ -47,11 +47,16 @@ final class PeerChannel {
   /**
    * Opens a channel to the address.
    *
+   * @param windowBytes the flow control window for responses
    * @param tls empty for plaintext
    * @throws RpcException if {@code address} is malformed
    */
   static PeerChannel open(
-      String address, IoThreads ioThreads, GrpcTransportOptions options, Optional<ClientTls> tls) {
+      String address,
+      IoThreads ioThreads,
+      GrpcTransportOptions options,
+      int windowBytes,
+      Optional<ClientTls> tls) {
     RpcAddress advertised = parse(address);
     RpcAddress reachable = options.addressMapping().reachable(advertised);
     NettyChannelBuilder builder = builder(reachable);
@@ -68,7 +73,7 @@ final class PeerChannel {
             .withOption(ChannelOption.RECVBUF_ALLOCATOR, new SingleReadAllocator())
             .directExecutor()
             .maxInboundMessageSize(options.inboundMessageBytesMax())
-            .flowControlWindow(options.flowControlWindowBytes())
+            .flowControlWindow(windowBytes)
             .keepAliveTime(options.keepAlive().toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .keepAliveWithoutCalls(false)

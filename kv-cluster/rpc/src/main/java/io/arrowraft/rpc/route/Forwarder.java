@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.route;
 
+import com.google.protobuf.Message;
 import io.arrowraft.proto.route.ProbeRequest;
 import io.arrowraft.proto.route.ProbeResponse;
 import io.arrowraft.proto.route.RoutesGrpc;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -37,6 +39,10 @@ public final class Forwarder {
   /** The timeout of a unary call whose caller has set none. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
+  /** Limits the requests that wait here for a slow target. */
+  private static final int REQUEST_BYTES_MAX = 64 << 20;
+
+  private final Semaphore requestBytes = new Semaphore(REQUEST_BYTES_MAX);
   private final RpcClient transport;
   private final ClusterNodes nodes;
   private final TimeSource time;
@@ -134,8 +140,16 @@ public final class Forwarder {
 
   private <Q, R> CompletableFuture<R> forward(
       String target, RpcMethod<Q, R> method, Q request, RpcCall call) {
+    int bytes = ((Message) request).getSerializedSize();
+    if (!requestBytes.tryAcquire(bytes)) {
+      throw new RpcException(
+          RpcStatus.UNAVAILABLE,
+          "This node is already forwarding %d MiB of requests. Retry later."
+              .formatted(REQUEST_BYTES_MAX >> 20));
+    }
     CompletableFuture<R> sent =
         onBehalfOf(call).call(target, method, request, timeout(call).orElse(DEFAULT_TIMEOUT));
+    sent.whenComplete((response, failure) -> requestBytes.release(bytes));
     call.onCancel(() -> sent.cancel(false));
     return sent.exceptionallyCompose(
         failure ->

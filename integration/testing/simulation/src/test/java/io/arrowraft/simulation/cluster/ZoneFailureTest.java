@@ -114,7 +114,7 @@ class ZoneFailureTest {
           run.writers.stream().filter(w -> run.leader(w.key()) == lost).toList();
       run.isolate(lost);
       assertThat(run.longestWait(FAULT, affected::contains)).isLessThan(FAILOVER_MAX);
-      assertThat(run.longestWait(writer -> !affected.contains(writer))).isLessThan(FAILOVER_MAX);
+      assertThat(run.longestWait(writer -> !affected.contains(writer))).isLessThan(NO_PAUSE);
     }
   }
 
