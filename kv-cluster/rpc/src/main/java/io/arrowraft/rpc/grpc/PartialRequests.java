@@ -26,6 +26,9 @@ public final class PartialRequests extends ServerStreamTracer {
   /** The state of a call that is waiting for its request. */
   private static final int CALL_BYTES = 2 << 10;
 
+  /** Read buffers are partly empty, and their pool is fragmented. More than 2 was measured. */
+  private static final int OVERHEAD = 3;
+
   /** A fragment keeps the whole buffer into which it was read from being reused. */
   private static final int FRAGMENT_BYTES_MIN = 4 << 10;
 
@@ -82,8 +85,8 @@ public final class PartialRequests extends ServerStreamTracer {
 
   @Override
   public void inboundWireSize(long bytes) {
-    // Half as much again, because read buffers are not full.
-    hold(Math.max(bytes + bytes / 2, fragmented ? FRAGMENT_BYTES_MIN : 0));
+
+    hold(Math.max(bytes * OVERHEAD, fragmented ? FRAGMENT_BYTES_MIN : 0));
     fragmented = true;
   }
 

@@ -37,8 +37,8 @@ class FullDisksIT {
   private static final long FREE_BYTES = ((long) DISK_MIB << 20) / 25;
 
   private static final List<String> TABLES = List.of("deleted", "truncated", "dropped", "sparked");
-  private static final int ROWS = 2_000;
-  private static final int ROW_BYTES = 10_000;
+  private static final int ROWS = 500;
+  private static final int ROW_BYTES = 40_000;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir private Path directory;
@@ -105,8 +105,10 @@ class FullDisksIT {
           }
           insert.setBytes(4, value);
           insert.addBatch();
+          if (id % 100 == 99) {
+            insert.executeBatch();
+          }
         }
-        insert.executeBatch();
       }
     }
   }
@@ -175,7 +177,8 @@ class FullDisksIT {
 
   private static Connection connect(LocalCluster cluster, String user, String password)
       throws SQLException {
-    String url = "jdbc:mysql://127.0.0.1:%d/?allowPublicKeyRetrieval=true";
+    String url =
+        "jdbc:mysql://127.0.0.1:%d/?allowPublicKeyRetrieval=true&rewriteBatchedStatements=true&useServerPrepStmts=true";
     return DriverManager.getConnection(url.formatted(cluster.sqlPort()), user, password);
   }
 
