@@ -1,5 +1,6 @@
 package io.arrowraft.storage.rocks;
 
+import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.EngineException;
@@ -79,6 +80,9 @@ public final class DeletionCompaction implements AutoCloseable {
         if (engine.has(family)) {
           ColumnFamilyHandle handle = engine.handle(family);
           engine.db().flush(waiting, handle);
+          // RocksDB preallocates the new log at its first write. Until then, the space would seem
+          // free, and the store would accept new data.
+          engine.write(new WriteBatch(), false);
           for (int level = 0; level < engine.db().numberLevels(handle) - 1; level++) {
             compact(handle, level);
           }

@@ -53,7 +53,7 @@ class FullDisksIT {
       load(root, sql);
       long loaded = (long) TABLES.size() * ROWS * ROW_BYTES;
       Path store = disk.path().resolve("cluster/store-1");
-      // The store's first reaction, a flush, frees the space of its write-ahead logs.
+      // The store's first reaction is a flush.
       fill(disk);
       awaitCondition("a flush", TIMEOUT, () -> unless(tableBytes(store) > loaded, store));
       assertInsertIsRejected(disk, sql);
