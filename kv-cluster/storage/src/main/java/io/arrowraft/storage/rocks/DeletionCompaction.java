@@ -1,9 +1,9 @@
 package io.arrowraft.storage.rocks;
 
-import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.engine.EngineException;
+import io.arrowraft.storage.engine.WriteBatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
