@@ -101,6 +101,7 @@ nav:
       - Deploy on Kubernetes: operations/kubernetes.md
       - Run in three zones: operations/zones.md
       - Size a cluster: operations/sizing.md
+      - Place leaders in zones: operations/placement.md
       - Configure: operations/configuration.md
       - Secure: operations/security.md
       - Encrypt data at rest: operations/encryption.md

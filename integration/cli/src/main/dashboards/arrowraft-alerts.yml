@@ -34,6 +34,14 @@ groups:
         annotations:
           summary: "{{ $value }} regions have no known leader"
           description: "Their keys cannot be read or written. A region needs a majority of its replicas, so check for stores that are down."
+      - alert: ArrowraftZoneFailureNotTolerated
+        expr: max(max_over_time(arrowraft_pd_critical_zones[2m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} zones cannot fail without an outage"
+          description: "Run arrowraft ctl zone to see what would become unavailable. Restart failed nodes, and spread the nodes over three zones."
       - alert: ArrowraftTaskFailed
         expr: increase(arrowraft_runtime_failed_tasks_total[15m]) > 0
         labels:

@@ -18,6 +18,20 @@ tests:
           - {labels: '{alertname="ArrowraftDiskSpaceLow", instance="low"}', value: 1}
           - {labels: '{alertname="ArrowraftDiskSpaceLow", instance="full"}', value: 1}
           - {labels: '{alertname="ArrowraftDiskAlmostFull", instance="full"}', value: 1}
+  - name: zones
+    interval: 1m
+    input_series:
+      - {series: 'arrowraft_pd_critical_zones{instance="leader"}', values: '0+0x4 2+0x3 0+0x4 1+0x20'}
+      - {series: 'arrowraft_pd_critical_zones{instance="follower"}', values: '0+0x40'}
+    promql_expr_test:
+      # A short outage, such as the restart of a store, does not alert.
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="ArrowraftZoneFailureNotTolerated"}', value: 1}
   - name: corrupt replicas
     interval: 1m
     input_series:

@@ -120,6 +120,7 @@ final class Leadership {
     leader.stores().reset();
     leader.scheduling().reset();
     leader.gc().reset();
+    leader.events().elected(config.name(), config.zone());
     leader.schemaLeases().reset(Timestamp.of(leader.state().timestampLimit(), 0).value());
     leader.timestamps().lead(leader.state().timestampLimit());
     LOG.atInfo()

@@ -1,7 +1,6 @@
 package io.arrowraft.pd;
 
 import io.arrowraft.pd.etcd.rpc.EtcdService;
-import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.http.ClusterStatusReader;
 import io.arrowraft.pd.http.PdHttp;
 import io.arrowraft.pd.member.AcknowledgedEntries;
@@ -140,8 +139,7 @@ public final class PlacementDriver {
             environment.random().generator("pd-schedule"));
     this.leadership =
         new Leadership(leader, config, loop, environment.random().generator("pd-cluster-id"));
-    this.directory =
-        new MemberDirectory(config.name(), this::address, config.security().scheme(), log, leader);
+    this.directory = new MemberDirectory(config, this::address, log, leader);
     this.forwarder =
         new Forwarder(
             client,
@@ -301,7 +299,7 @@ public final class PlacementDriver {
   }
 
   /** Returns a reader of this member's view of the cluster. */
-  public ClusterStatus.Reader status() {
+  public ClusterStatusReader status() {
     return new ClusterStatusReader(
         leader, new MemberCalls(directory, changes, client, loop), loop, environment.time());
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.pd;
 
+import io.arrowraft.config.Configuration;
 import io.arrowraft.pd.client.PdClient;
 import io.arrowraft.pd.client.PdClientConfig;
 import io.arrowraft.pd.client.RpcPdClient;
@@ -106,6 +107,7 @@ final class PdCluster {
     final String name;
     final Machine machine;
     private GroupConfig group;
+    Configuration settings;
     MemoryLog log;
     MemoryEngine engine = new MemoryEngine();
     PlacementDriver driver;
@@ -115,6 +117,7 @@ final class PdCluster {
     Node(GroupConfig group) {
       this.name = group.name();
       this.group = group;
+      this.settings = PdConfig.defaults(name, PORT).settings();
       this.machine = machines.machine(name);
       this.log = new MemoryLog(machine.loop("disk"));
     }
@@ -142,7 +145,7 @@ final class PdCluster {
     CompletableFuture<Long> start() {
       driver =
           new PlacementDriver(
-              PdConfig.defaults(name, PORT).withGroup(group),
+              PdConfig.from(settings).withGroup(group),
               machine.environment(),
               machine.servers(),
               machine.client(),

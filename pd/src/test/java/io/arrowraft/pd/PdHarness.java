@@ -63,7 +63,8 @@ final class PdHarness {
   final Leadership leadership = new Leadership(leader, config, loop, new SplittableRandom(1));
   final LocalMembers members = new LocalMembers(state, log);
   final MemberDirectory directory =
-      new MemberDirectory("pd-1", () -> "127.0.0.1:2379", "http", members, leader);
+      new MemberDirectory(
+          PdConfig.defaults("127.0.0.1", 2379), () -> "127.0.0.1:2379", members, leader);
   final MemberCalls calls =
       new MemberCalls(
           directory,

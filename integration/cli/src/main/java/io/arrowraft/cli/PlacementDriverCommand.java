@@ -43,6 +43,7 @@ final class PlacementDriverCommand implements Callable<Integer> {
                   SettingFlag.of(
                       "--initial-cluster", "NAME=HOST:PORT,...", PdSettings.INITIAL_CLUSTER),
                   SettingFlag.of("--join", "HOST:PORT,...", PdSettings.JOIN),
+                  SettingFlag.of("--labels", "KEY=VALUE,...", PdSettings.LABELS),
                   SettingFlag.of("--replicas", "N", ClusterSettings.MAX_REPLICAS),
                   SettingFlag.of("--manual-wal-flush", "", PdSettings.MANUAL_WAL_FLUSH)),
               SettingFlag.tls(PdSettings.CA_PATH).stream())

@@ -152,7 +152,7 @@ final class UpCommand implements Callable<Integer> {
       description = {
         "Location labels of a store, such as zone=a,host=h1. Repeat the option once per store, in"
             + " store order.",
-        "If there are more stores than values, the values are assigned round-robin."
+        "If there are more stores than values, the values are assigned round-robin. The members of the placement driver get the same values."
       })
   private List<String> labels = List.of();
 

@@ -1,6 +1,7 @@
 package io.arrowraft.dashboard;
 
 import io.arrowraft.dashboard.activity.ActivityPages;
+import io.arrowraft.dashboard.events.EventsPage;
 import io.arrowraft.dashboard.heat.HeatMapPage;
 import io.arrowraft.dashboard.jobs.JobsPage;
 import io.arrowraft.dashboard.load.StoreHistory;
@@ -10,6 +11,7 @@ import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.sql.SqlPages;
 import io.arrowraft.dashboard.stores.StoresPage;
 import io.arrowraft.dashboard.tables.TablePages;
+import io.arrowraft.dashboard.topology.TopologyPage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +27,7 @@ public final class Dashboard {
     pages.add(new OverviewPage(sources, history).page());
     pages.add(new StoresPage(sources, history).page());
 
+    pages.add(new TopologyPage(sources, history).page());
     HeatMapPage heat = new HeatMapPage(sources);
     pages.add(heat.page());
     pages.addAll(new TablePages(sources, heat).pages());
@@ -33,6 +36,7 @@ public final class Dashboard {
 
     pages.add(new JobsPage(sources).page());
 
+    pages.add(EventsPage.page(sources));
     return pages;
   }
 }

@@ -13,11 +13,14 @@ import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.pd.flow.HotRegion;
 import io.arrowraft.pd.flow.Rates;
 import io.arrowraft.pd.gc.GarbageCollection;
+import io.arrowraft.pd.history.History;
+import io.arrowraft.pd.http.ClusterRecords;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.job.JobRegistry;
 import io.arrowraft.pd.main.PdExtension;
 import io.arrowraft.pd.member.MemberCalls;
 import io.arrowraft.pd.operator.OperatorProgress;
+import io.arrowraft.pd.placement.PrimaryZones;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.settings.EffectiveSettings;
 import io.arrowraft.pd.settings.PdSettings;
@@ -50,11 +53,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** A placement driver and stores whose state a test sets directly. */
-public final class FakePlacement implements ClusterStatus.Reader, RpcClient, AutoCloseable {
+public final class FakePlacement
+    implements ClusterStatus.Reader, ClusterRecords, RpcClient, AutoCloseable {
   public final List<ClusterStatus.StoreEntry> stores =
       new ArrayList<>(List.of(store(1, true), store(2, true), store(3, true)));
   public final List<RegionInfo> regions = new ArrayList<>();
@@ -67,6 +73,8 @@ public final class FakePlacement implements ClusterStatus.Reader, RpcClient, Aut
   /** The response to each type of request, by store address. Other requests never complete. */
   public final Map<String, Object> responses = new ConcurrentHashMap<>();
 
+  public final List<MemberCalls.Health> members = new ArrayList<>();
+  public final List<History.Entry> history = new CopyOnWriteArrayList<>();
   public volatile boolean leads = true;
 
   private final ThreadLoopFactory loops = new ThreadLoopFactory("test", (component, cause) -> {});
@@ -128,7 +136,8 @@ public final class FakePlacement implements ClusterStatus.Reader, RpcClient, Aut
   }
 
   public DashboardSources sources(Supplier<AsyncClient> client) {
-    PdExtension.Host host = new PdExtension.Host("pd", null, this, this, new SimpleMeterRegistry());
+    PdExtension.Host host =
+        new PdExtension.Host("pd", null, this, this, this, new SimpleMeterRegistry());
     return new DashboardSources(loops.newLoop("pages"), SystemTime.INSTANCE, host, client);
   }
 
@@ -171,7 +180,31 @@ public final class FakePlacement implements ClusterStatus.Reader, RpcClient, Aut
 
   @Override
   public CompletableFuture<List<MemberCalls.Health>> members() {
-    return CompletableFuture.completedFuture(List.of());
+    return CompletableFuture.completedFuture(List.copyOf(members));
+  }
+
+  @Override
+  public CompletableFuture<List<History.Entry>> history(History.Kind kind) {
+    return stores()
+        .thenApply(leader -> history.stream().filter(each -> each.kind() == kind).toList());
+  }
+
+  @Override
+  public CompletableFuture<Void> addHistory(List<History.Entry> entries) {
+    return stores().thenRun(() -> history.addAll(entries));
+  }
+
+  @Override
+  public CompletableFuture<Void> setPrimaryZones(List<PrimaryZones.Range> ranges) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletableFuture<Map<Long, String>> storeAddresses() {
+    return CompletableFuture.completedFuture(
+        stores.stream()
+            .collect(
+                Collectors.toMap(ClusterStatus.StoreEntry::id, ClusterStatus.StoreEntry::address)));
   }
 
   public void respond(long store, String method, Object response) {

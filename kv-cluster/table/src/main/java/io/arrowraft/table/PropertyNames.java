@@ -8,11 +8,15 @@ import java.util.List;
  * of these in another case would be stored as a user's own property and be ignored.
  */
 public final class PropertyNames {
+  /** The zone in which the placement driver keeps the leaders of the table's regions. */
+  public static final String PRIMARY_ZONE = "primary.zone";
+
   /** The names that every client interprets. One that ends with a period is a prefix. */
   public static final List<String> INTERPRETED =
       List.of(
           ColumnarPolicy.PROPERTY,
           ChangeRetention.PROPERTY,
+          PRIMARY_ZONE,
           TableSchema.COMMENT,
           Partitioning.Kind.PARTITIONED.property(),
           Partitioning.Kind.CLUSTERED.property(),

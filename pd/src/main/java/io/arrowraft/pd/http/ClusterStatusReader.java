@@ -3,25 +3,30 @@ package io.arrowraft.pd.http;
 import io.arrowraft.pd.flow.HotRegion;
 import io.arrowraft.pd.flow.HotView;
 import io.arrowraft.pd.flow.TrafficKind;
+import io.arrowraft.pd.history.History;
 import io.arrowraft.pd.job.JobRegistry;
 import io.arrowraft.pd.member.MemberCalls;
 import io.arrowraft.pd.operator.OperatorProgress;
+import io.arrowraft.pd.placement.PrimaryZones;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.StorePeers;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.state.NotLeaderException;
+import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** Copies the leader's state on its event loop, for readers on other threads. */
-public final class ClusterStatusReader implements ClusterStatus.Reader {
+/** Accesses the leader's state on its event loop, for callers on other threads. */
+public final class ClusterStatusReader implements ClusterStatus.Reader, ClusterRecords {
   private static final int LAGGING_MAX = 16;
   private static final Duration OPERATOR_HISTORY = Duration.ofHours(1);
 
@@ -56,6 +61,43 @@ public final class ClusterStatusReader implements ClusterStatus.Reader {
   @Override
   public CompletableFuture<List<MemberCalls.Health>> members() {
     return members.health();
+  }
+
+  @Override
+  public CompletableFuture<List<History.Entry>> history(History.Kind kind) {
+    return onLeader(() -> leader.events().history().read(kind));
+  }
+
+  @Override
+  public CompletableFuture<Void> addHistory(List<History.Entry> entries) {
+    return onLeader(
+        () -> {
+          entries.forEach(leader.events().history()::add);
+          return null;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> setPrimaryZones(List<PrimaryZones.Range> ranges) {
+    return onLeader(
+            () ->
+                leader
+                    .scheduling()
+                    .settings()
+                    .changePrimaryZones(ranges)
+                    .map(leader.log()::propose))
+        .thenCompose(
+            proposed -> proposed.map(CompletableFuture::allOf).orElseGet(CompletableFuture::allOf));
+  }
+
+  @Override
+  public CompletableFuture<Map<Long, String>> storeAddresses() {
+    return CompletableFuture.supplyAsync(
+        () ->
+            leader.stores().all().stream()
+                .filter(StoreStatus::isPresent)
+                .collect(Collectors.toMap(StoreStatus::id, store -> store.meta().getAddress())),
+        loop);
   }
 
   private <T> CompletableFuture<T> onLeader(Supplier<T> query) {

@@ -7,9 +7,13 @@ import io.arrowraft.config.ConfigJson;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingChange;
+import io.arrowraft.pd.placement.PrimaryZones;
 import io.arrowraft.pd.service.LeaderState;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.settings.PdSettings;
+import io.arrowraft.pd.state.PdCommand;
+import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
 import java.time.Duration;
@@ -101,7 +105,18 @@ final class ConfigRoutes {
           "The request body does not contain any setting. Example: " + EXAMPLE);
     }
     return tasks.changing(
-        () -> leader.log().propose(leader.scheduling().settings().change(change)),
+        () -> {
+          PdCommand command = leader.scheduling().settings().change(change);
+          if (change.set().containsKey(ClusterSettings.PRIMARY_ZONE.key())) {
+            PrimaryZones.requireKnown(
+                now().with(change).get(ClusterSettings.PRIMARY_ZONE),
+                leader.stores().all().stream()
+                    .filter(StoreStatus::canHoldLeaders)
+                    .map(StoreStatus::zone)
+                    .toList());
+          }
+          return leader.log().propose(command);
+        },
         done -> TextNode.valueOf("The config is updated."));
   }
 }

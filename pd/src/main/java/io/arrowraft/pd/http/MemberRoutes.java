@@ -173,6 +173,7 @@ final class MemberRoutes {
             .put("name", member.name())
             .put("member_id", Json.unsigned(member.id()))
             .put("binary_version", VERSION)
+            .put("zone", member.zone())
             .put("leader_priority", member.priority())
             .put("voter", member.voter());
     node.putArray("peer_urls").add(member.url());

@@ -5,7 +5,6 @@ import io.arrowraft.pd.region.RegionTree;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.metapb.Peer;
-import io.arrowraft.proto.metapb.PeerRole;
 import io.arrowraft.proto.pdpb.PeerStats;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,23 +97,6 @@ final class RegionHealth {
   private boolean canLead(RegionInfo region, long store) {
     return !disconnected.containsKey(store)
         && !leaderless.getOrDefault(store, Set.of()).contains(region.id())
-        && hasMajority(region, PeerRole.IncomingVoter)
-        && hasMajority(region, PeerRole.DemotingVoter);
-  }
-
-  /**
-   * Returns whether a majority of the voters are on connected stores. In a joint configuration,
-   * {@code half} selects the incoming or the outgoing voter set.
-   */
-  private boolean hasMajority(RegionInfo region, PeerRole half) {
-    int voters = 0;
-    int connected = 0;
-    for (Peer peer : region.peers()) {
-      if (peer.getRole() == PeerRole.Voter || peer.getRole() == half) {
-        voters++;
-        connected += disconnected.containsKey(peer.getStoreId()) ? 0 : 1;
-      }
-    }
-    return 2 * connected > voters;
+        && region.hasQuorum(peer -> !disconnected.containsKey(peer.getStoreId()));
   }
 }

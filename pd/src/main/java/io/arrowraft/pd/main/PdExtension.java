@@ -1,5 +1,6 @@
 package io.arrowraft.pd.main;
 
+import io.arrowraft.pd.http.ClusterRecords;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.rpc.http.HttpHandler;
 import io.arrowraft.runtime.rpc.RpcClient;
@@ -23,6 +24,7 @@ public interface PdExtension extends HttpHandler, AutoCloseable {
       SecurityOptions security,
       RpcClient rpc,
       ClusterStatus.Reader status,
+      ClusterRecords records,
       MeterRegistry meters) {}
 
   /** Starts an extension. It is called on a background thread once the member is serving. */

@@ -128,7 +128,8 @@ public final class PdProcess implements AutoCloseable {
   public PdProcess extend(PdExtension.Factory factory) {
     CompletableFuture<PdExtension> extension = new CompletableFuture<>();
     PdExtension.Host host =
-        new PdExtension.Host(address(), config.security(), driver.rpc(), driver.status(), meters);
+        new PdExtension.Host(
+            address(), config.security(), driver.rpc(), driver.status(), driver.status(), meters);
     driver.mountDashboard(request -> extension.thenCompose(running -> running.handle(request)));
     opened.add(
         () -> {

@@ -4,14 +4,17 @@ import io.arrowraft.pd.replication.GroupView;
 import io.arrowraft.pd.replication.MemberLog;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.service.Member;
+import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.state.NotLeaderException;
 import io.arrowraft.pd.state.PdCommand;
 import io.arrowraft.pd.state.PdResult;
 import io.arrowraft.proto.pd.MemberRecord;
 import io.arrowraft.raft.core.MembershipChange;
+import io.arrowraft.raft.core.RaftStatus;
 import io.arrowraft.runtime.rpc.RpcAddress;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -143,20 +146,24 @@ public final class MemberChanges {
   }
 
   /**
-   * Records a member's address if it has changed.
+   * Records a member's address and zone if they have changed.
    *
    * @throws IllegalArgumentException if the address is invalid
    */
-  CompletableFuture<PdResult> updateAddress(long id, String address) {
+  CompletableFuture<PdResult> updateLocation(long id, String address, String zone) {
     RpcAddress.parse(address);
-    return isAddressCurrent(id, address)
+    return isLocationCurrent(id, address, zone)
         ? CompletableFuture.completedFuture(new PdResult.Done())
-        : leader.log().propose(new PdCommand.MoveMember(id, address));
+        : leader.log().propose(new PdCommand.MoveMember(id, address, zone));
   }
 
-  /** Returns true if the state already has this address for the member, or has no such member. */
-  boolean isAddressCurrent(long id, String address) {
-    return leader.state().member(id).map(m -> m.getAddress().equals(address)).orElse(true);
+  /** Returns true if the state already has this location for the member, or has no such member. */
+  boolean isLocationCurrent(long id, String address, String zone) {
+    return leader
+        .state()
+        .member(id)
+        .map(m -> m.getAddress().equals(address) && m.getZone().equals(zone))
+        .orElse(true);
   }
 
   boolean has(long id) {
@@ -164,8 +171,8 @@ public final class MemberChanges {
   }
 
   /**
-   * Returns the best candidate for a leadership transfer: the active voter with the highest
-   * priority, with ties broken by the longest log.
+   * Returns the best candidate for a leadership transfer: the active voter that is first in {@link
+   * #preference}, with ties broken by the longest log.
    */
   public Optional<Long> successor() {
     Optional<GroupView> view = log.view();
@@ -176,10 +183,26 @@ public final class MemberChanges {
         .filter(peer -> peer.active() && peer.peer() != log.memberId())
         .filter(peer -> view.get().status().membership().voters().contains(peer.peer()))
         .max(
-            Comparator.<io.arrowraft.raft.core.RaftStatus.PeerStatus>comparingInt(
-                    peer -> directory.find(peer.peer()).map(Member::priority).orElse(0))
+            Comparator.comparing(
+                    (RaftStatus.PeerStatus peer) -> directory.find(peer.peer()).orElse(null),
+                    Comparator.nullsFirst(preference()))
                 .thenComparingLong(peer -> peer.match()))
         .map(peer -> peer.peer());
+  }
+
+  /** Orders members from the worst leader to the best: by primary zone, and then by priority. */
+  Comparator<Member> preference() {
+    return Comparator.comparing(this::isInPrimaryZone).thenComparingInt(Member::priority);
+  }
+
+  boolean isInPrimaryZone(Member member) {
+    return !member.zone().isEmpty()
+        && member.zone().equals(leader.config().get(ClusterSettings.PRIMARY_ZONE));
+  }
+
+  /** Returns how long a member in the primary zone must be active before it becomes the leader. */
+  Duration returnDelay() {
+    return leader.config().get(ClusterSettings.PRIMARY_ZONE_RETURN_DELAY);
   }
 
   private Optional<MemberRecord> named(String name) {

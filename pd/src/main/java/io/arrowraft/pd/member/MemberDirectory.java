@@ -5,6 +5,7 @@ import io.arrowraft.pd.replication.MemberLog;
 import io.arrowraft.pd.service.LeaderState;
 import io.arrowraft.pd.service.Member;
 import io.arrowraft.pd.service.Members;
+import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.proto.pd.MemberRecord;
 import io.arrowraft.raft.core.Membership;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  */
 public final class MemberDirectory implements Members {
   private final String name;
+  private final String zone;
   private final Supplier<String> address;
   private final String scheme;
   private final MemberLog log;
@@ -27,13 +29,13 @@ public final class MemberDirectory implements Members {
    * Creates the directory.
    *
    * @param address supplies this member's address, which is known once it is listening
-   * @param scheme URL scheme of all members
    */
   public MemberDirectory(
-      String name, Supplier<String> address, String scheme, MemberLog log, LeaderState leader) {
-    this.name = name;
+      PdConfig config, Supplier<String> address, MemberLog log, LeaderState leader) {
+    this.name = config.name();
+    this.zone = config.zone();
     this.address = address;
-    this.scheme = scheme;
+    this.scheme = config.security().scheme();
     this.log = log;
     this.leader = leader;
   }
@@ -41,7 +43,7 @@ public final class MemberDirectory implements Members {
   @Override
   public Member self() {
     long id = log.memberId();
-    return find(id).orElseGet(() -> new Member(name, id, address.get(), 0, false, scheme));
+    return find(id).orElseGet(() -> new Member(name, id, address.get(), zone, 0, false, scheme));
   }
 
   @Override
@@ -53,7 +55,7 @@ public final class MemberDirectory implements Members {
       members.add(described(record, voter));
     }
     if (members.stream().noneMatch(member -> member.id() == log.memberId())) {
-      members.add(new Member(name, log.memberId(), address.get(), 0, false, scheme));
+      members.add(new Member(name, log.memberId(), address.get(), zone, 0, false, scheme));
     }
     return members;
   }
@@ -76,8 +78,15 @@ public final class MemberDirectory implements Members {
   }
 
   private Member described(MemberRecord record, boolean voter) {
-    // Use the live address for this member, because the recorded one may be stale.
-    String where = record.getId() == log.memberId() ? address.get() : record.getAddress();
-    return new Member(record.getName(), record.getId(), where, record.getPriority(), voter, scheme);
+    // The recorded address and zone of this member may be stale.
+    boolean self = record.getId() == log.memberId();
+    return new Member(
+        record.getName(),
+        record.getId(),
+        self ? address.get() : record.getAddress(),
+        self ? zone : record.getZone(),
+        record.getPriority(),
+        voter,
+        scheme);
   }
 }

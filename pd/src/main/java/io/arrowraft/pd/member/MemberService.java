@@ -84,7 +84,8 @@ public final class MemberService {
                       changes.requireLeader();
                       service.requireCluster(request.getClusterId());
                       return changes
-                          .updateAddress(request.getMemberId(), request.getAddress())
+                          .updateLocation(
+                              request.getMemberId(), request.getAddress(), request.getZone())
                           .thenApply(done -> AnnounceResponse.getDefaultInstance());
                     }))
         .unary(

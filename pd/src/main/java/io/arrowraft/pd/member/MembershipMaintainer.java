@@ -13,7 +13,8 @@ import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.Timer;
 import io.arrowraft.runtime.rpc.RpcClient;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ public final class MembershipMaintainer {
   /** Time without a leader after which a member checks whether it has been removed. */
   private static final Duration LEADERLESS_MAX = Duration.ofSeconds(10);
 
-  /** Minimum interval between attempts to transfer leadership to a member of higher priority. */
+  /** Minimum interval between attempts to transfer leadership to a preferred member. */
   private static final Duration PRIORITY_TRANSFER_INTERVAL = Duration.ofSeconds(10);
 
   /** Time after which a leader that cannot serve transfers leadership. */
@@ -53,6 +54,10 @@ public final class MembershipMaintainer {
   private final ClusterVersionUpdater versions;
   private final AllocationGate allocations;
   private final AcknowledgedEntries acknowledged;
+
+  /** When each member was last inactive, or was replaced as leader by an election or a transfer. */
+  private final Map<Long, Long> failedAt = new HashMap<>();
+
   private Timer timer = () -> {};
   private boolean rpcInFlight;
   private long lastLeader;
@@ -116,6 +121,7 @@ public final class MembershipMaintainer {
     if (view.leader() != 0 && view.leader() != lastLeader) {
       if (lastLeader != 0) {
         meters.onLeaderChange();
+        failedAt.put(lastLeader, time.nanos());
       }
       lastLeader = view.leader();
     }
@@ -149,7 +155,7 @@ public final class MembershipMaintainer {
       confirm();
     }
     Member self = directory.self();
-    changes.updateAddress(self.id(), self.clientAddress());
+    changes.updateLocation(self.id(), self.clientAddress(), self.zone());
     for (long learner : view.status().membership().learners()) {
       if (view.hasCaughtUp(learner, LAG_MAX)) {
         LOG.atInfo()
@@ -166,7 +172,7 @@ public final class MembershipMaintainer {
         return;
       }
     }
-    transferByPriority(view, self);
+    transferToPreferred(view, self);
   }
 
   /**
@@ -189,7 +195,13 @@ public final class MembershipMaintainer {
             });
   }
 
-  private void transferByPriority(GroupView view, Member self) {
+  private void transferToPreferred(GroupView view, Member self) {
+    view.status().peers().stream()
+        .filter(peer -> !peer.active())
+        .forEach(peer -> failedAt.put(peer.peer(), time.nanos()));
+    failedAt
+        .values()
+        .removeIf(at -> Duration.ofNanos(time.nanos() - at).compareTo(changes.returnDelay()) >= 0);
     boolean lately =
         preferredBefore && time.nanos() - preferredAt < PRIORITY_TRANSFER_INTERVAL.toNanos();
     if (lately || view.status().transferTo() != 0) {
@@ -197,23 +209,26 @@ public final class MembershipMaintainer {
     }
     Optional<Member> better =
         directory.all().stream()
-            .filter(member -> member.voter() && member.priority() > self.priority())
+            .filter(member -> member.voter() && changes.preference().compare(member, self) > 0)
+            .filter(
+                member -> !changes.isInPrimaryZone(member) || !failedAt.containsKey(member.id()))
             .filter(member -> view.hasCaughtUp(member.id(), LAG_MAX))
-            .max(Comparator.comparingInt(Member::priority));
+            .max(changes.preference());
     if (better.isPresent()) {
       preferredBefore = true;
       preferredAt = time.nanos();
       LOG.atInfo()
           .addKeyValue("to", better.get().name())
+          .addKeyValue("zone", better.get().zone())
           .addKeyValue("priority", better.get().priority())
-          .log("Transferring leadership to a member of higher priority");
+          .log("Transferring leadership to a preferred member");
       log.transferTo(better.get().id());
     }
   }
 
   private void announce() {
     Member self = directory.self();
-    if (rpcInFlight || changes.isAddressCurrent(self.id(), self.clientAddress())) {
+    if (rpcInFlight || changes.isLocationCurrent(self.id(), self.clientAddress(), self.zone())) {
       return;
     }
     directory
@@ -228,6 +243,7 @@ public final class MembershipMaintainer {
                             .setClusterId(directory.clusterId())
                             .setMemberId(self.id())
                             .setAddress(self.clientAddress())
+                            .setZone(self.zone())
                             .build(),
                         RPC_TIMEOUT)));
   }

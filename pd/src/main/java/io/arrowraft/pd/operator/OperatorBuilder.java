@@ -26,6 +26,7 @@ public final class OperatorBuilder {
   private final TreeMap<Long, Peer> wanted = new TreeMap<>();
 
   private LongPredicate mayLead = store -> true;
+  private LongPredicate preferred = store -> false;
   private Comparator<Long> leaderOrder = Comparator.naturalOrder();
   private long leaderStore;
   private boolean joint = true;
@@ -78,6 +79,12 @@ public final class OperatorBuilder {
   public OperatorBuilder leaders(LongPredicate allowed, Comparator<Long> order) {
     mayLead = allowed;
     leaderOrder = order;
+    return this;
+  }
+
+  /** Specifies the stores that receive the leader if it has to move, even if their peer is new. */
+  public OperatorBuilder preferredLeaders(LongPredicate stores) {
+    preferred = stores;
     return this;
   }
 
@@ -213,7 +220,8 @@ public final class OperatorBuilder {
             .filter(peer -> isNew(peer) || region.healthy(peer))
             .filter(peer -> mayLead.test(peer.getStoreId()))
             .min(
-                Comparator.comparing((Peer peer) -> !votedBefore(peer))
+                Comparator.comparing((Peer peer) -> !preferred.test(peer.getStoreId()))
+                    .thenComparing(peer -> !votedBefore(peer))
                     .thenComparing(Peer::getStoreId, leaderOrder)
                     .thenComparing(Peer::getStoreId));
     require(

@@ -9,6 +9,7 @@ import io.arrowraft.proto.pdpb.PeerStats;
 import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The most recently reported state of a region.
@@ -128,6 +129,25 @@ public record RegionInfo(
   /** Returns whether the peer is the leader. */
   public boolean isLeader(Peer peer) {
     return leader.isPresent() && leader.get().getId() == peer.getId();
+  }
+
+  /**
+   * Returns whether the available peers are a majority of the voters. In a joint configuration,
+   * they must be a majority of both the incoming and the outgoing voters.
+   */
+  public boolean hasQuorum(Predicate<Peer> available) {
+    return hasMajority(PeerRole.IncomingVoter, available)
+        && hasMajority(PeerRole.DemotingVoter, available);
+  }
+
+  private boolean hasMajority(PeerRole half, Predicate<Peer> available) {
+    int margin = 0;
+    for (Peer peer : peers()) {
+      if (peer.getRole() == PeerRole.Voter || peer.getRole() == half) {
+        margin += available.test(peer) ? 1 : -1;
+      }
+    }
+    return margin > 0;
   }
 
   /**

@@ -120,7 +120,7 @@ public final class RegionTree {
       // Fast path for the common heartbeat, in which only the statistics have changed.
       byStart.put(reported.startKey(), reported);
       byId.put(reported.id(), reported);
-      return new ReportOutcome.Accepted(false, List.of());
+      return new ReportOutcome.Accepted(false, List.of(), Optional.of(known));
     }
     if (known != null) {
       byStart.remove(known.startKey());
@@ -138,7 +138,7 @@ public final class RegionTree {
     }
     add(reported);
     boolean shapeChanged = known == null || !known.meta().equals(reported.meta());
-    return new ReportOutcome.Accepted(shapeChanged, removed);
+    return new ReportOutcome.Accepted(shapeChanged, removed, Optional.ofNullable(known));
   }
 
   private void add(RegionInfo region) {

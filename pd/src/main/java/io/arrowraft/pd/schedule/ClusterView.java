@@ -9,6 +9,7 @@ import io.arrowraft.pd.operator.Step;
 import io.arrowraft.pd.operator.StoreLimiter;
 import io.arrowraft.pd.placement.PeerRoleType;
 import io.arrowraft.pd.placement.PlacementRules;
+import io.arrowraft.pd.placement.PrimaryZones;
 import io.arrowraft.pd.placement.RegionFit;
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.region.RegionInfo;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -53,6 +55,7 @@ public final class ClusterView {
    *
    * @param reportedMib total region size of a store at the time of its last disk usage report
    * @param corruption identifies corrupt replicas
+   * @param stable tests whether leaders may return to a store in a primary zone
    * @param peerIds allocates an id for a new peer, if one is available
    * @param random used to sample regions
    */
@@ -64,6 +67,7 @@ public final class ClusterView {
       HotView hot,
       LongUnaryOperator reportedMib,
       Corruption corruption,
+      Predicate<StoreView> stable,
       Supplier<OptionalLong> peerIds,
       RandomGenerator random) {}
 
@@ -73,6 +77,7 @@ public final class ClusterView {
   private final Sources sources;
   private final ScheduleConfig config;
   private final PlacementRules rules;
+  private final PrimaryZones primaryZones;
   private final Influence influence;
   private final TreeMap<Long, StoreView> stores = new TreeMap<>();
   private final Set<Long> taken = new HashSet<>();
@@ -85,6 +90,7 @@ public final class ClusterView {
     this.sources = sources;
     this.config = sources.settings().config();
     this.rules = sources.settings().rules();
+    this.primaryZones = sources.settings().primaryZones();
     this.influence = sources.controller().influence();
     for (StoreStatus store : stores) {
       this.stores.put(
@@ -109,6 +115,10 @@ public final class ClusterView {
 
   public PlacementRules rules() {
     return rules;
+  }
+
+  public PrimaryZones primaryZones() {
+    return primaryZones;
   }
 
   public HotView hot() {
@@ -341,15 +351,45 @@ public final class ClusterView {
         && !region.isLeader(peer)
         && region.healthy(peer)
         && takesLeaders(peer.getStoreId())
-        && mayLead(region, peer);
+        && mayLead(region, peer.getStoreId());
   }
 
-  /** Returns whether the placement rules allow a peer to be the leader. */
-  public boolean mayLead(RegionInfo region, Peer peer) {
-    StoreView store = stores.get(peer.getStoreId());
-    if (store == null) {
+  /**
+   * Returns whether the placement rules and the primary zone allow a store to lead the region. A
+   * store in another zone may lead only while no replica in the primary zone can.
+   */
+  public boolean mayLead(RegionInfo region, long storeId) {
+    StoreView store = stores.get(storeId);
+    if (store == null || !rulesAllowLeader(region, store)) {
       return false;
     }
+    if (primaryZones.at(region.startKey()).isEmpty()) {
+      return true;
+    }
+    return isInPrimaryZone(region, storeId)
+        ? sources.stable().test(store)
+        : region.peers().stream().noneMatch(peer -> canLeadInPrimaryZone(region, peer));
+  }
+
+  /** Returns whether the region has a primary zone, and the store is located in it. */
+  public boolean isInPrimaryZone(RegionInfo region, long storeId) {
+    String zone = primaryZones.at(region.startKey());
+    StoreView store = stores.get(storeId);
+    return !zone.isEmpty() && store != null && zone.equals(store.zone());
+  }
+
+  private boolean canLeadInPrimaryZone(RegionInfo region, Peer peer) {
+    if (!isInPrimaryZone(region, peer.getStoreId())) {
+      return false;
+    }
+    StoreView store = stores.get(peer.getStoreId());
+    // A leader stays on a store that is merely busy, because it would soon have to return.
+    return region.isLeader(peer)
+        ? !barred.contains(store.id()) && !rejectsLeaders(store) && rulesAllowLeader(region, store)
+        : maySucceed(region, peer);
+  }
+
+  private boolean rulesAllowLeader(RegionInfo region, StoreView store) {
     List<Rule> inForce = rules.rulesFor(region);
     if (inForce.size() == 1 && inForce.get(0).role() == PeerRoleType.VOTER) {
       return inForce.get(0).matches(store);
@@ -375,7 +415,8 @@ public final class ClusterView {
   public OperatorBuilder change(RegionInfo region, Operator.Kind kind, String description) {
     return new OperatorBuilder(region, kind, description)
         .joint(config.get(ClusterSettings.ENABLE_JOINT_CONSENSUS))
-        .leaders(this::takesLeaders, byLeaders());
+        .leaders(this::takesLeaders, byLeaders())
+        .preferredLeaders(store -> isInPrimaryZone(region, store) && mayLead(region, store));
   }
 
   /** Creates a peer with the given store and role, or returns empty if no id is available. */

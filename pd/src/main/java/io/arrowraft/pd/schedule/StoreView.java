@@ -134,7 +134,7 @@ public final class StoreView implements LabeledStore {
 
   /** Returns whether the store's own state allows it to accept leaders. */
   public boolean takesLeaders() {
-    return isUp() && !isDisconnected() && !isBusy() && !isColumnar();
+    return status.canHoldLeaders() && !isDisconnected() && !isBusy();
   }
 
   /** Returns whether the disk is too full for the store to receive new peers. */

@@ -1,6 +1,7 @@
 package io.arrowraft.pd.service;
 
 import io.arrowraft.pd.gc.GarbageCollection;
+import io.arrowraft.pd.history.EventRecorder;
 import io.arrowraft.pd.job.JobRegistry;
 import io.arrowraft.pd.keyspace.Keyspaces;
 import io.arrowraft.pd.operator.OperatorController;
@@ -44,7 +45,8 @@ public record LeaderState(
     HeartbeatStreams heartbeatStreams,
     Keyspaces keyspaces,
     SchemaLeaseRegistry schemaLeases,
-    JobRegistry jobs) {
+    JobRegistry jobs,
+    EventRecorder events) {
 
   /**
    * Creates the initial state, before any heartbeat has been received.
@@ -59,7 +61,8 @@ public record LeaderState(
       EffectiveSettings settings,
       TimeSource time,
       RandomGenerator random) {
-    StateLog log = new QuotaLog(replicated, state, settings);
+    EventRecorder events = new EventRecorder(state, replicated, time);
+    StateLog log = new QuotaLog(events.observing(replicated), state, settings);
     RegionTree regions = new RegionTree();
     StoreRegistry stores = new StoreRegistry(state, time);
     return new LeaderState(
@@ -75,7 +78,8 @@ public record LeaderState(
         new HeartbeatStreams(),
         new Keyspaces(state, log, time),
         new SchemaLeaseRegistry(SchemaLeaseRegistry.TABLES_MAX),
-        new JobRegistry(time));
+        new JobRegistry(time),
+        events);
   }
 
   /** The effective cluster settings. */
@@ -102,6 +106,7 @@ public record LeaderState(
    */
   public void scheduleOnce() {
     gc.round();
+    events.round(stores.all(), config());
     scheduling.round();
     for (long store : scheduling.drainedStores()) {
       StoreLifecycle.markTombstone(this, store);
@@ -133,10 +138,20 @@ public record LeaderState(
     ReportOutcome outcome = regions.report(region);
     if (outcome instanceof ReportOutcome.Accepted accepted) {
       recorder.record(region.meta(), accepted);
+      accepted
+          .previous()
+          .ifPresent(before -> events.compare(before, region, () -> runningOperator(region.id())));
       scheduling.onHeartbeat(region, accepted);
       advance(region.id());
     }
     return outcome;
+  }
+
+  private Optional<String> runningOperator(long regionId) {
+    return controller()
+        .progress(regionId)
+        .filter(progress -> controller().isBusy(regionId))
+        .map(progress -> progress.operator().description());
   }
 
   /** Sends the next command of the region's running operator to the region leader. */

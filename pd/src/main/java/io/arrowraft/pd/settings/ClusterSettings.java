@@ -193,6 +193,20 @@ public final class ClusterSettings {
               "Slow score (1 to 100) at which leaders are moved off a store, provided that no other"
                   + " store is that slow. 0 disables this eviction.");
 
+  public static final Setting<String> PRIMARY_ZONE =
+      Setting.string("schedule.primary-zone", "")
+          .online()
+          .description(
+              "The zone that holds the leaders of regions and of the placement driver while it is"
+                  + " available. If empty, leaders are spread over all zones.");
+
+  public static final Setting<Duration> PRIMARY_ZONE_RETURN_DELAY =
+      Setting.duration("schedule.primary-zone-return-delay", "30s")
+          .online()
+          .description(
+              "How long a node in a primary zone must run without a failure before leaders move to"
+                  + " it.");
+
   public static final Setting<Integer> MAX_REPLICAS =
       Setting.integer("replication.max-replicas", 3)
           .unit("replicas")

@@ -9,6 +9,7 @@ import io.arrowraft.config.SettingSource;
 import io.arrowraft.pd.keyspace.Keyspaces;
 import io.arrowraft.pd.operator.StoreLimit;
 import io.arrowraft.pd.placement.PlacementRules;
+import io.arrowraft.pd.placement.PrimaryZones;
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.placement.RuleGroup;
 import io.arrowraft.pd.state.PdCommand;
@@ -16,10 +17,13 @@ import io.arrowraft.pd.state.PdState;
 import io.arrowraft.proto.metapb.Cluster;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +36,9 @@ public final class EffectiveSettings {
   private static final String SCHEDULER = "scheduler/";
   private static final String WEIGHT = "store-weight/";
   private static final String LIMIT = "store-limit/";
+
+  /** The name continues with the range as {@code START-END} in hex, and the value is the zone. */
+  private static final String ZONE = "primary-zone/";
 
   /** Stored value that marks the implicit default rule as deleted. */
   private static final String ABSENT = "null";
@@ -58,6 +65,7 @@ public final class EffectiveSettings {
   private final Map<Long, StoreLimit> storeLimits = new HashMap<>();
   private ScheduleConfig config;
   private PlacementRules rules;
+  private PrimaryZones primaryZones;
   private long revision = -1;
   private int clusterReplicas;
   private int apiVersion;
@@ -81,6 +89,11 @@ public final class EffectiveSettings {
   public PlacementRules rules() {
     refresh();
     return rules;
+  }
+
+  public PrimaryZones primaryZones() {
+    refresh();
+    return primaryZones;
   }
 
   public Weight weight(long store) {
@@ -161,6 +174,40 @@ public final class EffectiveSettings {
             GROUP + group.id(), RuleJson.of(checked.group(group.id())).toString());
   }
 
+  /**
+   * Returns a command that replaces the primary zones of all ranges, or empty if they are current.
+   */
+  public Optional<PdCommand.ChangeSettings> changePrimaryZones(List<PrimaryZones.Range> ranges) {
+    Map<String, String> put = new TreeMap<>();
+    ranges.forEach(
+        range -> put.put(ZONE + hex(range.start()) + "-" + hex(range.end()), range.zone()));
+    Map<String, String> stored = state.settings().under(ZONE);
+    List<String> removed = stored.keySet().stream().filter(name -> !put.containsKey(name)).toList();
+    stored.forEach(put::remove);
+    return put.isEmpty() && removed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new PdCommand.ChangeSettings(put, removed));
+  }
+
+  private static String hex(ByteString key) {
+    return HexFormat.of().formatHex(key.toByteArray());
+  }
+
+  private PrimaryZones readPrimaryZones() {
+    List<PrimaryZones.Range> ranges = new ArrayList<>();
+    state
+        .settings()
+        .under(ZONE)
+        .forEach(
+            (name, zone) -> {
+              String[] keys = name.substring(ZONE.length()).split("-", 2);
+              ranges.add(
+                  new PrimaryZones.Range(
+                      ByteString.fromHex(keys[0]), ByteString.fromHex(keys[1]), zone));
+            });
+    return new PrimaryZones(config.get(ClusterSettings.PRIMARY_ZONE), ranges);
+  }
+
   /** Returns a command that stores a scheduler's settings. */
   public PdCommand.ChangeSettings changeScheduler(String name, JsonNode value) {
     return PdCommand.ChangeSettings.put(SCHEDULER + name, value.toString());
@@ -208,6 +255,31 @@ public final class EffectiveSettings {
     return record.startsWith(SCHEDULER);
   }
 
+  /**
+   * Describes the changes that an administrator has made. Rules contain keys, so they are only
+   * named.
+   */
+  public static List<String> describe(PdCommand.ChangeSettings change) {
+    Predicate<String> shown =
+        name ->
+            Stream.of(OnlineValues.PREFIX, RULE, GROUP, SCHEDULER, WEIGHT, LIMIT)
+                .anyMatch(name::startsWith);
+    return Stream.concat(
+            change.removed().stream().filter(shown).map(name -> "Removed " + name + "."),
+            change.put().keySet().stream()
+                .filter(shown)
+                .map(
+                    name ->
+                        name.startsWith(RULE)
+                            ? "Changed " + name + "."
+                            : "Set " + name + " to " + change.put().get(name) + "."))
+        .map(
+            text ->
+                text.replace("Removed " + OnlineValues.PREFIX, "Reset ")
+                    .replace(" " + OnlineValues.PREFIX, " "))
+        .toList();
+  }
+
   private static String nameOf(Rule rule) {
     return rule.groupId() + "/" + rule.id();
   }
@@ -231,7 +303,9 @@ public final class EffectiveSettings {
             : own;
     config = new ScheduleConfig(OnlineValues.addTo(base, state.settings()));
     rules = readRules();
-    List<ByteString> boundaries = Keyspaces.boundaries(state);
+    primaryZones = readPrimaryZones();
+    List<ByteString> boundaries = new ArrayList<>(Keyspaces.boundaries(state));
+    boundaries.addAll(primaryZones.boundaries());
     if (!boundaries.isEmpty()) {
       rules = rules.dividedAt(boundaries);
     }

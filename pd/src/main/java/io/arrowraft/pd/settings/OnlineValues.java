@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OnlineValues {
   private static final Logger LOG = LoggerFactory.getLogger(OnlineValues.class);
-  private static final String PREFIX = "config/";
+  static final String PREFIX = "config/";
 
   private OnlineValues() {}
 

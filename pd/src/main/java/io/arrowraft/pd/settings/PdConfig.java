@@ -2,6 +2,7 @@ package io.arrowraft.pd.settings;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
+import io.arrowraft.pd.placement.LabeledStore;
 import io.arrowraft.pd.replication.GroupConfig;
 import io.arrowraft.pd.replication.InitialMember;
 import io.arrowraft.pd.tso.TimestampWindow;
@@ -11,6 +12,7 @@ import io.arrowraft.runtime.security.SecurityOptions;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The startup configuration of one placement driver member.
@@ -63,6 +65,15 @@ public record PdConfig(GroupConfig group, SecurityOptions security, Configuratio
 
   public String name() {
     return group.name();
+  }
+
+  /** Returns the value of the label {@code zone}, or an empty string. */
+  public String zone() {
+    return settings.get(PdSettings.LABELS).entrySet().stream()
+        .filter(label -> label.getKey().equalsIgnoreCase(LabeledStore.ZONE))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse("");
   }
 
   /** The address to listen on. */

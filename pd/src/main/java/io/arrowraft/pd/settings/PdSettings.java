@@ -15,6 +15,7 @@ import io.arrowraft.raft.RaftGroupConfig;
 import io.arrowraft.runtime.SharedDefaults;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The catalog of all placement driver settings. Per-member settings are declared here and take
@@ -61,6 +62,11 @@ public final class PdSettings {
       Setting.list("join")
           .description(
               "Addresses of existing members through which this member joins a running cluster.");
+
+  public static final Setting<Map<String, String>> LABELS =
+      Setting.labels("labels")
+          .description(
+              "Labels that describe the member's location, such as zone=a. Only zone is used.");
 
   public static final Setting<String> CA_PATH = TlsSettings.caPath("security.cacert-path");
 

@@ -147,8 +147,8 @@ public sealed interface PdCommand {
   /** Raises the version that a store's data directory must have at its next start. */
   record RaiseDataVersion(long id, long version) implements PdCommand {}
 
-  /** Updates a member's address. */
-  record MoveMember(long id, String address) implements PdCommand {}
+  /** Updates a member's address and zone. */
+  record MoveMember(long id, String address, String zone) implements PdCommand {}
 
   /** Sets a member's leader priority. */
   record RankMember(long id, int priority) implements PdCommand {}

@@ -70,7 +70,7 @@ public final class PdCommandCodec {
     } else if (command instanceof PdCommand.RaiseDataVersion c) {
       message.getChangeStoreBuilder().setId(c.id()).setDataVersion(c.version());
     } else if (command instanceof PdCommand.MoveMember c) {
-      message.getMoveMemberBuilder().setId(c.id()).setAddress(c.address());
+      message.getMoveMemberBuilder().setId(c.id()).setAddress(c.address()).setZone(c.zone());
     } else if (command instanceof PdCommand.RankMember c) {
       message.getRankMemberBuilder().setId(c.id()).setPriority(c.priority());
     } else if (command instanceof PdCommand.ChangeEtcd c) {
@@ -132,7 +132,10 @@ public final class PdCommandCodec {
       case CHANGE_SETTINGS -> settings(m.getChangeSettings());
       case CHANGE_STORE -> store(m.getChangeStore());
       case MOVE_MEMBER ->
-          new PdCommand.MoveMember(m.getMoveMember().getId(), m.getMoveMember().getAddress());
+          new PdCommand.MoveMember(
+              m.getMoveMember().getId(),
+              m.getMoveMember().getAddress(),
+              m.getMoveMember().getZone());
       case RANK_MEMBER ->
           new PdCommand.RankMember(m.getRankMember().getId(), m.getRankMember().getPriority());
       case ETCD -> {

@@ -143,7 +143,7 @@ public final class PdState {
     } else if (command instanceof PdCommand.ForgetStore c) {
       return StoreChanges.forget(stores, c.id());
     } else if (command instanceof PdCommand.MoveMember c) {
-      return changeMember(c.id(), member -> member.setAddress(c.address()));
+      return changeMember(c.id(), member -> member.setAddress(c.address()).setZone(c.zone()));
     } else if (command instanceof PdCommand.RankMember c) {
       return changeMember(c.id(), member -> member.setPriority(c.priority()));
     } else if (command instanceof PdCommand.ChangeEtcd c) {

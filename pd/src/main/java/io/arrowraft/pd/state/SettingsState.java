@@ -40,7 +40,10 @@ public final class SettingsState {
               values.put(name, value);
               writes.add(StateRecords.put(name, value));
             });
-    revision++;
+    if (change.put().isEmpty()
+        || !change.put().keySet().stream().allMatch(name -> name.startsWith(StateCopies.HISTORY))) {
+      revision++;
+    }
     return new Applied(new PdResult.Done(), writes);
   }
 
@@ -60,8 +63,8 @@ public final class SettingsState {
   }
 
   /**
-   * Returns a counter that increases with every change, for invalidating derived values. It is
-   * meaningful only within this process.
+   * Returns a counter that increases with every change except those of the history, for
+   * invalidating derived values. It is meaningful only within this process.
    */
   public long revision() {
     return revision;

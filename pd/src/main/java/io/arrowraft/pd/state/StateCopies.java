@@ -25,6 +25,9 @@ public final class StateCopies {
   /** Prefix of the settings with each member's log position, which the copy omits. */
   public static final String ACKNOWLEDGED = "recovery/acknowledged/";
 
+  /** Prefix of the event log and the load samples, which the copy omits. */
+  public static final String HISTORY = "history/";
+
   private StateCopies() {}
 
   /** Returns the number of times that the state has been rebuilt. */
@@ -73,7 +76,9 @@ public final class StateCopies {
         .all()
         .forEach(
             (name, value) -> {
-              if (!name.equals(CEILING) && !name.startsWith(ACKNOWLEDGED)) {
+              if (!name.equals(CEILING)
+                  && !name.startsWith(ACKNOWLEDGED)
+                  && !name.startsWith(HISTORY)) {
                 copy.addSettingsBuilder().setName(name).setValue(value);
               }
             });

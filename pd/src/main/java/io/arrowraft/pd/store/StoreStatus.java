@@ -32,6 +32,11 @@ public record StoreStatus(Store meta, StoreStats stats, Duration silence, Durati
         && meta.getNodeState() != NodeState.Removed;
   }
 
+  /** Returns whether the store is meant to hold leaders, even if it is unavailable at present. */
+  public boolean canHoldLeaders() {
+    return isUp() && !isColumnar();
+  }
+
   /** Returns whether the store is not a tombstone. */
   public boolean isPresent() {
     return meta.getState() != StoreState.Tombstone;

@@ -115,9 +115,9 @@ class RegionTreeTest {
   void splitChildReportedFirstEvictsStaleParentUntilParentReports() {
     tree.report(region(1, 0, 0, 1, 1, 5));
     assertThat(tree.report(region(2, 4, 0, 1, 2, 1)))
-        .isEqualTo(new ReportOutcome.Accepted(true, List.of(1L)));
+        .isEqualTo(new ReportOutcome.Accepted(true, List.of(1L), Optional.empty()));
     assertThat(tree.report(region(1, 0, 4, 1, 2, 5)))
-        .isEqualTo(new ReportOutcome.Accepted(true, List.of()));
+        .isEqualTo(new ReportOutcome.Accepted(true, List.of(), Optional.empty()));
     assertThat(tree.find(key(4)).flatMap(tree::before)).map(RegionInfo::id).contains(1L);
   }
 

@@ -5,6 +5,7 @@ import io.arrowraft.config.Setting;
 import io.arrowraft.config.SettingChange;
 import io.arrowraft.pd.operator.Operator;
 import io.arrowraft.pd.operator.OperatorProgress;
+import io.arrowraft.pd.placement.PrimaryZones;
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.RegionTraffic;
@@ -85,6 +86,7 @@ final class SchedulingSimulator {
 
   private long nextId = 1_000_000;
   private long sequence;
+  private long transfers;
   private long nowNanos;
 
   SchedulingSimulator(long seed, int storeCount) {
@@ -191,6 +193,25 @@ final class SchedulingSimulator {
       long term = region.term() + 1;
       report(with(region, region.meta(), leader, term, pending));
     }
+  }
+
+  /** Reconnects a killed store without a restart. Its peers catch up at once. */
+  void revive(long storeId) {
+    machines.get(storeId).alive = true;
+    heartbeat(storeId);
+    for (RegionInfo region : on(storeId)) {
+      List<Peer> pending =
+          region.pending().stream().filter(p -> p.getStoreId() != storeId).toList();
+      report(with(region, region.meta(), region.leader().orElseThrow(), region.term(), pending));
+    }
+  }
+
+  /** Sets the primary zone of the regions with the ids from {@code first} to {@code last}. */
+  void setPrimaryZone(int first, int last, String zone) {
+    scheduling
+        .settings()
+        .changePrimaryZones(List.of(new PrimaryZones.Range(key(first - 1), key(last), zone)))
+        .ifPresent(state::apply);
   }
 
   List<RegionInfo> on(long storeId) {
@@ -305,6 +326,11 @@ final class SchedulingSimulator {
     return leaderMoves;
   }
 
+  /** Returns the number of leader transfers, including those that are part of a peer move. */
+  long transfers() {
+    return transfers;
+  }
+
   PeerChangeLog trail() {
     return trail;
   }
@@ -376,6 +402,7 @@ final class SchedulingSimulator {
       boolean alone =
           scheduling.controller().progress(region.id()).map(OperatorProgress::operator).stream()
               .noneMatch(Operator::changesPeers);
+      transfers++;
       if (alone) {
         leaderMoves.add(region.id(), region.mib(), nowNanos);
       }

@@ -62,7 +62,7 @@ class PdStateTest {
         small.map(
             n -> new PdCommand.PutClusterConfig(Cluster.newBuilder().setMaxPeerCount(3).build())),
         small.map(PdCommand.AdvanceSafePoint::new),
-        small.map(id -> new PdCommand.MoveMember(id, "m" + id)),
+        small.map(id -> new PdCommand.MoveMember(id, "m" + id, "z" + id)),
         small.map(id -> new PdCommand.RankMember(id, (int) (id - 3))),
         small.map(
             n ->
@@ -103,7 +103,7 @@ class PdStateTest {
             name.map(PdCommand.ChangeSettings::remove),
             Combinators.combine(number, name)
                 .as((id, address) -> new PdCommand.PutStore(store(id, address))),
-            Combinators.combine(number, name).as(PdCommand.MoveMember::new),
+            Combinators.combine(number, name, name).as(PdCommand.MoveMember::new),
             number.map(n -> new PdCommand.PutRegions(List.of(region(n, n, n)), List.of(n))),
             number.map(PdCommand.ExtendTimestampWindow::new),
             number.map(PdCommand.AdvanceSafePoint::new),
@@ -240,7 +240,7 @@ class PdStateTest {
     state.putMember(MemberRecord.newBuilder().setId(1).setName("pd-1").setAddress("a:1").build());
     assertThat(state.apply(new PdCommand.RankMember(2, 5)).result())
         .isInstanceOf(PdResult.Rejected.class);
-    state.apply(new PdCommand.MoveMember(1, "a:2"));
+    state.apply(new PdCommand.MoveMember(1, "a:2", ""));
     state.apply(new PdCommand.RankMember(1, 5));
     assertThat(state.member(1).orElseThrow())
         .isEqualTo(

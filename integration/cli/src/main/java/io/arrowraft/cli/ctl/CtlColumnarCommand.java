@@ -4,14 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.keys.Bytes;
-import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.pd.client.ColumnarLabel;
 import io.arrowraft.pd.placement.ColumnarRules;
 import io.arrowraft.pd.placement.Rule;
 import io.arrowraft.pd.settings.RuleJson;
 import io.arrowraft.table.TableName;
-import io.arrowraft.table.row.TableKeys;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -58,7 +56,7 @@ final class CtlColumnarCommand implements Callable<Integer> {
     try (AsyncClient client = AsyncClient.connect(pd.client())) {
       return client.await(client.tables().tables()).stream()
           .map(TableName::toString)
-          .collect(Collectors.toMap(name -> startOf(idOf(client, name)), name -> name));
+          .collect(Collectors.toMap(name -> KeyLabels.startOf(idOf(client, name)), name -> name));
     }
   }
 
@@ -82,11 +80,6 @@ final class CtlColumnarCommand implements Callable<Integer> {
 
   private static long idOf(AsyncClient client, String table) {
     return client.await(client.tables().open(table)).schema().tableId();
-  }
-
-  private static ByteString startOf(long tableId) {
-    return ByteString.copyFrom(
-        KeySpace.TRANSACTIONAL.regionKey(Bytes.wrap(TableKeys.tablePrefix(tableId))).toByteArray());
   }
 
   @Command(
@@ -141,7 +134,8 @@ final class CtlColumnarCommand implements Callable<Integer> {
     private Rule ruleOfTable() {
       try (AsyncClient client = AsyncClient.connect(pd.client())) {
         long id = idOf(client, table);
-        return ColumnarRules.between(ruleId(), startOf(id), startOf(id + 1), learners);
+        return ColumnarRules.between(
+            ruleId(), KeyLabels.startOf(id), KeyLabels.startOf(id + 1), learners);
       }
     }
 

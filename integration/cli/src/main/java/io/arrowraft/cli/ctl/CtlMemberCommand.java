@@ -27,13 +27,14 @@ final class CtlMemberCommand implements Callable<Integer> {
   }
 
   private static TextTable table(JsonNode response) {
-    TextTable table = new TextTable("NAME", "ID", "ADDRESS", "ROLE", "VERSION", "CLUSTER");
+    TextTable table = new TextTable("NAME", "ID", "ADDRESS", "ZONE", "ROLE", "VERSION", "CLUSTER");
     String leader = response.at("/leader/member_id").asText();
     for (JsonNode member : response.path("members")) {
       table.row(
           member.path("name"),
           member.path("member_id"),
           member.at("/client_urls/0"),
+          member.path("zone"),
           member.path("member_id").asText().equals(leader) ? "leader" : "follower",
           member.path("binary_version"),
           response.at("/header/cluster_id"));

@@ -11,8 +11,10 @@ import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,6 +28,8 @@ import picocli.CommandLine.Spec;
 final class CtlRequests {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   @Mixin private PlacementEndpoints pd;
 
@@ -105,6 +109,20 @@ final class CtlRequests {
 
   JsonNode get(String path) {
     return pd.get(path);
+  }
+
+  /**
+   * Reads a page of the dashboard. A page does not wait for a slow read of the catalog, but the
+   * read continues in the background.
+   */
+  JsonNode getWithCatalog(String path, Duration catalogTimeout) {
+    long deadline = System.nanoTime() + catalogTimeout.toNanos();
+    JsonNode view = get(path);
+    while (view.hasNonNull("catalog") && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      view = get(path);
+    }
+    return view;
   }
 
   /** Sends a change request without a body, exactly once. */

@@ -7,7 +7,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +24,6 @@ import picocli.CommandLine.Spec;
       "Sizes and rows are estimates for one replica, and include old versions. <= marks an upper bound."
     })
 final class CtlTableCommand implements Callable<Integer> {
-  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private final Duration catalogTimeout;
 
@@ -52,7 +50,7 @@ final class CtlTableCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String path = name == null ? PageRoute.url("/tables") : PageRoute.tableUrl(name);
-    JsonNode view = awaitCatalog(path + "?format=json&offset=" + offset);
+    JsonNode view = pd.getWithCatalog(path + "?format=json&offset=" + offset, catalogTimeout);
     JsonNode paged = view.path(name == null ? "tables" : "regions");
     pd.print(view, all -> tables(name == null ? paged.path("items") : List.of(view.path("table"))));
     if (name != null && !pd.isJsonOutput()) {
@@ -65,19 +63,6 @@ final class CtlTableCommand implements Callable<Integer> {
     }
     warn(view, paged);
     return view.hasNonNull("catalog") ? 1 : 0;
-  }
-
-  /**
-   * A page does not wait for a slow read of the catalog, but the read continues in the background.
-   */
-  private JsonNode awaitCatalog(String path) {
-    long deadline = System.nanoTime() + catalogTimeout.toNanos();
-    JsonNode view = pd.get(path);
-    while (view.hasNonNull("catalog") && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(RETRY_DELAY.toNanos());
-      view = pd.get(path);
-    }
-    return view;
   }
 
   private void warn(JsonNode view, JsonNode paged) {

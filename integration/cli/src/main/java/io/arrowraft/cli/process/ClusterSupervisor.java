@@ -65,7 +65,7 @@ public final class ClusterSupervisor implements AutoCloseable {
   private boolean stopping;
 
   /**
-   * @param labels label sets, assigned to the stores round-robin; may be empty
+   * @param labels label sets, assigned to the stores and to the members round-robin; may be empty
    * @param security the TLS configuration passed to each process
    * @param out receives status messages for the user
    */
@@ -420,6 +420,9 @@ public final class ClusterSupervisor implements AutoCloseable {
     arguments.add("--name=" + layout.pdName(member));
     arguments.add("--port=" + layout.pdPort(member));
     arguments.add("--data=" + layout.pdData(member));
+    if (!labels.isEmpty()) {
+      arguments.add("--labels=" + labels.get((member - 1) % labels.size()));
+    }
     if (member > pds.initialMembers() || hasLostItsData(member)) {
       arguments.add("--join=" + otherPds(member));
     } else if (pds.initialMembers() > 1) {

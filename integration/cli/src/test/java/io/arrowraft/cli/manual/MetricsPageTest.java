@@ -82,7 +82,7 @@ class MetricsPageTest {
               }
             });
     Bytes key = Bytes.ofUtf8("key");
-    try (OneStoreCluster cluster = new OneStoreCluster(directory);
+    try (OneStoreCluster cluster = new OneStoreCluster(directory).withDashboard();
         AsyncClient client =
             AsyncClient.connect(ClientOptions.of(cluster.pdAddress()), telemetry.meters());
         AsyncClient other = AsyncClient.connect(ClientOptions.of(cluster.pdAddress()))) {
@@ -94,6 +94,7 @@ class MetricsPageTest {
       String stores = get(cluster.pdAddress() + "/pd/api/v1/stores");
       String status = new ObjectMapper().readTree(stores).findValue("status_address").asText();
       EXPORTED.put("store", parse(get(status + "/metrics")));
+      get(cluster.pdAddress() + "/dashboard"); // Waits until the dashboard has started.
       EXPORTED.put("pd", parse(get(cluster.pdAddress() + "/metrics")));
 
       EXPORTED.put("sql", scrapeSqlServer(cluster.pdAddress()));
@@ -145,7 +146,13 @@ class MetricsPageTest {
         EXPORTED.values().stream().flatMap(List::stream).map(Metric::name).toList();
     Set<String> literals = new TreeSet<>();
     for (String module :
-        List.of("kv-cluster", "pd", "coprocessor-arrow", "integration/sql", "integration/cli")) {
+        List.of(
+            "kv-cluster",
+            "pd",
+            "coprocessor-arrow",
+            "integration/sql",
+            "integration/dashboard",
+            "integration/cli")) {
       try (Stream<Path> files = Files.walk(Manual.ROOT.resolve(module))) {
         for (Path file : files.filter(MetricsPageTest::isMainSource).toList()) {
           LITERAL

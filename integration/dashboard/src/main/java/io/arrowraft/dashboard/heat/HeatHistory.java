@@ -2,8 +2,7 @@ package io.arrowraft.dashboard.heat;
 
 import io.arrowraft.catalog.label.KeyLabels;
 import io.arrowraft.dashboard.source.DashboardSources;
-import io.arrowraft.pd.http.ClusterStatus;
-import io.arrowraft.pd.state.NotLeaderException;
+import io.arrowraft.pd.http.ClusterRecords;
 import io.arrowraft.proto.activity.ActivityGrpc;
 import io.arrowraft.proto.activity.ListTrafficRequest;
 import io.arrowraft.proto.activity.ListTrafficResponse;
@@ -22,14 +21,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects the traffic of all stores every ten seconds, while this member is the leader. It keeps
- * 60 columns of at most 256 key ranges for each {@link HeatWindow}.
+ * Collects the traffic of all stores every ten seconds. Followers do so too, because the history is
+ * too large for the replicated state. It keeps 60 columns of at most 256 key ranges for each {@link
+ * HeatWindow}.
  */
 final class HeatHistory {
   private static final int RANGES_MAX = 256;
@@ -71,12 +70,11 @@ final class HeatHistory {
             Duration.ofMillis(end + DELAY_MILLIS - now),
             () ->
                 sources
-                    .stores()
+                    .records(ClusterRecords::storeAddresses)
                     .thenCompose(stores -> collect(sources, stores, end))
                     .whenComplete(
                         (done, failure) -> {
-                          if (failure != null
-                              && !(Async.cause(failure) instanceof NotLeaderException)) {
+                          if (failure != null) {
                             LOG.warn("Failed to collect the traffic of the stores", failure);
                           }
                           collectFrom(sources);
@@ -84,28 +82,24 @@ final class HeatHistory {
   }
 
   private CompletableFuture<Void> collect(
-      DashboardSources sources, List<ClusterStatus.StoreEntry> stores, long end) {
-    nextMillis
-        .keySet()
-        .retainAll(stores.stream().map(ClusterStatus.StoreEntry::id).collect(Collectors.toSet()));
+      DashboardSources sources, Map<Long, String> stores, long end) {
+    nextMillis.keySet().retainAll(stores.keySet());
     List<TrafficInterval> received = new ArrayList<>();
     SortedSet<Long> silent = new TreeSet<>();
     List<CompletableFuture<?>> calls = new ArrayList<>();
-    for (ClusterStatus.StoreEntry store : stores) {
+    for (long store : stores.keySet()) {
       ListTrafficRequest request =
-          ListTrafficRequest.newBuilder()
-              .setFromMs(nextMillis.getOrDefault(store.id(), 0L))
-              .build();
+          ListTrafficRequest.newBuilder().setFromMs(nextMillis.getOrDefault(store, 0L)).build();
       calls.add(
-          Async.on(sources.loop(), sources.rpc().call(store.address(), LIST, request, TIMEOUT))
+          Async.on(sources.loop(), sources.rpc().call(stores.get(store), LIST, request, TIMEOUT))
               .handle(
                   (response, failure) -> {
                     if (failure != null) {
-                      return silent.add(store.id());
+                      return silent.add(store);
                     }
                     response
                         .getIntervalsList()
-                        .forEach(each -> nextMillis.put(store.id(), each.getStartMs() + 1));
+                        .forEach(each -> nextMillis.put(store, each.getStartMs() + 1));
                     return received.addAll(response.getIntervalsList());
                   }));
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -109,5 +110,32 @@ public final class LoadInterval {
       Double writeP99Millis,
       double scannedRowsPerSecond,
       Double freshnessMillis,
-      double cpuCores) {}
+      double cpuCores) {
+    /** Returns the values separated by spaces, or an empty string for null. */
+    static String encode(Load load) {
+      return load == null
+          ? ""
+          : Stream.of(
+                  load.readsPerSecond,
+                  load.writesPerSecond,
+                  load.readP99Millis,
+                  load.writeP99Millis,
+                  load.scannedRowsPerSecond,
+                  load.freshnessMillis,
+                  load.cpuCores)
+              .map(value -> value == null ? "-" : Float.toString(value.floatValue()))
+              .collect(Collectors.joining(" "));
+    }
+
+    static Load decode(String text) {
+      if (text.isEmpty()) {
+        return null;
+      }
+      Double[] values =
+          Stream.of(text.split(" "))
+              .map(value -> value.equals("-") ? null : Double.valueOf(value))
+              .toArray(Double[]::new);
+      return new Load(values[0], values[1], values[2], values[3], values[4], values[5], values[6]);
+    }
+  }
 }

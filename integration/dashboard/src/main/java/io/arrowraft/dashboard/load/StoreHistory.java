@@ -3,24 +3,29 @@ package io.arrowraft.dashboard.load;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
 import io.arrowraft.dashboard.source.StoreFanOut;
+import io.arrowraft.pd.history.History;
+import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.state.NotLeaderException;
 import io.arrowraft.proto.store.ReadLoadRequest;
 import io.arrowraft.proto.store.ReadLoadResponse;
 import io.arrowraft.proto.store.StoreReportsGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.rpc.RoundTrips;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples all stores while this member is the leader, and keeps the cluster's totals for an hour.
+ * Samples all stores while this member is the leader, and adds the cluster's totals to the
+ * replicated history.
  */
 public final class StoreHistory {
   public static final String CERTIFICATE_EXPIRY =
@@ -29,7 +34,7 @@ public final class StoreHistory {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreHistory.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
-  private static final int SAMPLES_MAX = 720;
+  private static final int PING_TARGETS_MAX = 12;
   private static final ReadLoadRequest REQUEST =
       ReadLoadRequest.newBuilder()
           .addAllMetrics(
@@ -44,7 +49,7 @@ public final class StoreHistory {
   /**
    * The cluster's totals at one time.
    *
-   * @param load null if no store responded, or this member was not the leader
+   * @param load null if no store responded
    */
   public record Sample(long seconds, LoadInterval.Load load) {}
 
@@ -56,11 +61,20 @@ public final class StoreHistory {
    *     or behind it if negative
    */
   public record Latest(
-      Observed<ReadLoadResponse> report, LoadInterval.Load load, long clockOffsetMillis) {}
+      Observed<ReadLoadResponse> report, LoadInterval.Load load, long clockOffsetMillis) {
+    /** Returns the round-trip times to other stores in microseconds, unless they are outdated. */
+    public Map<Long, Long> roundTrips() {
+      return report.staleness() == null ? report.value().getRoundTripMicrosMap() : Map.of();
+    }
+
+    public boolean cannotReach(long store) {
+      return roundTrips().getOrDefault(store, 0L) == RoundTrips.UNREACHABLE;
+    }
+  }
 
   private final DashboardSources sources;
   private final StoreFanOut<ReadLoadRequest, ReadLoadResponse> stores;
-  private final Deque<Sample> samples = new ArrayDeque<>();
+
   private Map<Long, Latest> latest = Map.of();
 
   public StoreHistory(DashboardSources sources) {
@@ -74,8 +88,10 @@ public final class StoreHistory {
   }
 
   /** Returns the samples, oldest first. */
-  public List<Sample> samples() {
-    return List.copyOf(samples);
+  public CompletableFuture<List<Sample>> samples() {
+    return sources
+        .records(records -> records.history(History.Kind.LOAD))
+        .thenApply(StoreHistory::decode);
   }
 
   /** Returns the last sample of each store, by store id. */
@@ -88,8 +104,16 @@ public final class StoreHistory {
     long beganMillis = sources.time().wallMillis();
     return sources
         .stores()
-        .thenCompose(all -> stores.call(all, REQUEST))
-        .thenApply(reports -> update(reports, beganMillis))
+        .thenCompose(
+            all ->
+                stores.call(all, REQUEST.toBuilder().addAllPingStoreIds(pingTargets(all)).build()))
+        .thenApply(reports -> LoadInterval.Load.encode(update(reports, beganMillis)))
+        .thenCompose(
+            load ->
+                sources.records(
+                    records ->
+                        records.addHistory(
+                            List.of(new History.Entry(History.Kind.LOAD, beganMillis, load)))))
         .exceptionally(
             failure -> {
               if (!(Async.cause(failure) instanceof NotLeaderException)) {
@@ -97,19 +121,34 @@ public final class StoreHistory {
               }
               latest = Map.of();
               return null;
-            })
-        .thenAccept(load -> append(new Sample(beganMillis / 1000, load)));
+            });
   }
 
-  private void append(Sample sample) {
-    // Charts need ascending times, and the wall clock may jump backwards.
-    while (!samples.isEmpty() && samples.getLast().seconds() >= sample.seconds()) {
-      samples.removeLast();
+  /** Selects the stores to which latency is measured: the first of each zone, then the second. */
+  public static List<Long> pingTargets(List<ClusterStatus.StoreEntry> stores) {
+    Map<String, Integer> counts = new HashMap<>();
+    Map<Long, Integer> ranks = new TreeMap<>();
+    stores.forEach(
+        store -> ranks.put(store.id(), counts.merge(store.status().zone(), 1, Integer::sum)));
+    return ranks.keySet().stream()
+        .sorted(Comparator.comparing(ranks::get))
+        .limit(PING_TARGETS_MAX)
+        .toList();
+  }
+
+  private static List<Sample> decode(List<History.Entry> entries) {
+    NavigableMap<Long, Sample> samples = new TreeMap<>();
+    for (History.Entry entry : entries) {
+      long seconds = entry.millis() / 1000;
+      // Charts need ascending times, and the wall clock may jump backwards.
+      samples.tailMap(seconds).clear();
+      if (!samples.isEmpty() && seconds - samples.lastKey() > 2 * INTERVAL.toSeconds()) {
+        // Interrupts the lines for the time in which no leader took samples.
+        samples.put(seconds - 1, new Sample(seconds - 1, null));
+      }
+      samples.put(seconds, new Sample(seconds, LoadInterval.Load.decode(entry.text())));
     }
-    samples.addLast(sample);
-    if (samples.size() > SAMPLES_MAX) {
-      samples.removeFirst();
-    }
+    return List.copyOf(samples.values());
   }
 
   private LoadInterval.Load update(

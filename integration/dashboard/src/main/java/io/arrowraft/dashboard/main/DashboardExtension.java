@@ -3,6 +3,7 @@ package io.arrowraft.dashboard.main;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.dashboard.Dashboard;
+import io.arrowraft.dashboard.catalog.CatalogWatcher;
 import io.arrowraft.dashboard.page.PageServer;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.pd.main.PdExtension;
@@ -46,6 +47,7 @@ public final class DashboardExtension implements PdExtension {
     EventLoop loop = loops.newLoop("pages");
     DashboardSources sources = new DashboardSources(loop, SystemTime.INSTANCE, host, this::client);
     this.server = new PageServer(Dashboard.pages(sources), loop, SystemTime.INSTANCE);
+    new CatalogWatcher(sources).start();
   }
 
   @Override

@@ -151,6 +151,17 @@ final class ClusterProblems {
     }
   }
 
+  void checkZones(List<String> critical) {
+    if (!critical.isEmpty()) {
+      add(
+          false,
+          "The cluster would not survive the failure of zone "
+              + String.join(" or ", critical)
+              + ".",
+          "The Topology page and `arrowraft ctl zone` show what would become unavailable.");
+    }
+  }
+
   void checkMembers(List<MemberCalls.Health> members) {
     for (MemberCalls.Health health : members) {
       if (!health.healthy()) {
@@ -187,6 +198,13 @@ final class ClusterProblems {
         store -> metric.apply(store, StoreHistory.CERTIFICATE_EXPIRY).anyMatch(at -> at < soon),
         expires,
         renew);
+    stores(
+        false,
+        store ->
+            store.connected()
+                && samples.values().stream().anyMatch(other -> other.cannotReach(store.id())),
+        "Another store cannot reach %s.",
+        "The Topology page shows the failed links. Check the network between the stores.");
     stores(
         false,
         store -> metric.apply(store, StoreHistory.FAILED_TASKS).anyMatch(count -> count > 0),

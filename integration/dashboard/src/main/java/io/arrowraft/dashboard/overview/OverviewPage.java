@@ -9,8 +9,10 @@ import io.arrowraft.dashboard.source.CachedSource;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
 import io.arrowraft.dashboard.source.RecordedBackups;
+import io.arrowraft.dashboard.topology.Topology;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.member.MemberCalls;
+import io.arrowraft.proto.pd.SqlCollectResponse;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.List;
@@ -40,17 +42,29 @@ public final class OverviewPage {
   private CompletableFuture<OverviewView> load(PageRequest request) {
     int minutes = request.number("minutes", DEFAULT_MINUTES);
     CompletableFuture<ClusterStatus> cluster = sources.cluster();
-    CompletableFuture<Observed<List<MemberCalls.Health>>> health = members.get();
+    CompletableFuture<List<MemberCalls.Health>> health =
+        members.get().thenApply(known -> known.orElse(List.of()));
+    CompletableFuture<List<StoreHistory.Sample>> samples = history.samples();
     CompletableFuture<Observed<RecordedBackups>> backup = sources.backups();
-    return CompletableFuture.allOf(cluster, health, backup)
+    CompletableFuture<List<SqlCollectResponse.Entry>> sql = sources.sqlServers();
+    return CompletableFuture.allOf(cluster, health, sql, backup, samples)
         .thenApply(
-            all -> view(cluster.join(), health.join().orElse(List.of()), backup.join(), minutes));
+            all ->
+                view(
+                    cluster.join(),
+                    health.join(),
+                    sql.join(),
+                    backup.join(),
+                    samples.join(),
+                    minutes));
   }
 
   private OverviewView view(
       ClusterStatus cluster,
       List<MemberCalls.Health> health,
+      List<SqlCollectResponse.Entry> sql,
       Observed<RecordedBackups> backup,
+      List<StoreHistory.Sample> recorded,
       int minutes) {
     long now = sources.time().wallMillis();
     RecordedBackups backups = backup.orElse(RecordedBackups.NONE);
@@ -58,13 +72,12 @@ public final class OverviewPage {
         backups.last().map(last -> Math.max(0, now - last.timestamp().physicalMillis()));
     ClusterProblems problems = new ClusterProblems(cluster, now);
     problems.checkMembers(health);
+    problems.checkZones(Topology.of(cluster, health, sql).criticalZones());
     problems.checkReports(history.latest(), ownCertificateExpiry());
     backupAge.ifPresent(problems::checkBackup);
     problems.checkLogBackups(backups);
     List<StoreHistory.Sample> samples =
-        history.samples().stream()
-            .filter(sample -> sample.seconds() >= now / 1000 - 60L * minutes)
-            .toList();
+        recorded.stream().filter(sample -> sample.seconds() >= now / 1000 - 60L * minutes).toList();
     return new OverviewView(
         problems.all(),
         cluster.stores().size(),

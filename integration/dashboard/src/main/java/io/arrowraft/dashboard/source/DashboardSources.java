@@ -2,9 +2,12 @@ package io.arrowraft.dashboard.source;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.label.KeyLabels;
+import io.arrowraft.pd.http.ClusterRecords;
 import io.arrowraft.pd.http.ClusterStatus;
 import io.arrowraft.pd.main.PdExtension;
 import io.arrowraft.pd.member.MemberCalls;
+import io.arrowraft.proto.pd.SqlCollectRequest;
+import io.arrowraft.proto.pd.SqlCollectResponse;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.TimeSource;
@@ -26,6 +29,7 @@ public final class DashboardSources {
   private final Supplier<AsyncClient> client;
   private final CachedSource<KeyLabels> catalog;
   private final CachedSource<RecordedBackups> backups;
+  private final CachedSource<SqlCollectResponse> sqlServers;
 
   /**
    * Creates the sources. No request is sent until a page needs it.
@@ -39,6 +43,12 @@ public final class DashboardSources {
     this.host = host;
     this.client = client;
     this.catalog = fromCatalog(KeyLabels::read);
+    this.sqlServers =
+        fromCatalog(
+            connected ->
+                connected
+                    .placement()
+                    .collectSqlReports(SqlCollectRequest.newBuilder().setTimeoutMs(500).build()));
     this.backups = fromCatalog(connected -> RecordedBackups.read(connected, time));
   }
 
@@ -73,6 +83,30 @@ public final class DashboardSources {
   /** Checks the health of the placement driver's members. */
   public CompletableFuture<List<MemberCalls.Health>> members() {
     return Async.on(loop, host.status().members());
+  }
+
+  /** Returns the last known SQL servers, with empty reports. Never fails. */
+  public CompletableFuture<List<SqlCollectResponse.Entry>> sqlServers() {
+    return sqlServers
+        .get()
+        .thenApply(known -> known.orElse(SqlCollectResponse.getDefaultInstance()).getEntriesList());
+  }
+
+  /** Returns the address of this member. */
+  public String address() {
+    return host.address();
+  }
+
+  /** Accesses the replicated records. The result completes on the dashboard's event loop. */
+  public <T> CompletableFuture<T> records(Function<ClusterRecords, CompletableFuture<T>> call) {
+    return Async.on(loop, call.apply(host.records()));
+  }
+
+  /** Runs a query that has a deadline of its own, bypassing the caches. */
+  public <T> CompletableFuture<T> query(Function<AsyncClient, CompletableFuture<T>> query) {
+    return Async.on(
+        loop,
+        CompletableFuture.completedFuture(client).thenApply(Supplier::get).thenCompose(query));
   }
 
   /** Returns the tables. Use {@code orElse(KeyLabels.NONE)} to continue without a catalog. */

@@ -22,6 +22,7 @@ final class OperatorReasons {
           Map.entry("merge-region", "The region is small enough to merge with its neighbor."),
           Map.entry("move-hot-", "The region is hot, and another store has less load."),
           Map.entry("move-to-better-location", "Another store isolates the replicas better."),
+          Map.entry("primary-zone-", "The leader is outside its primary zone."),
           Map.entry("promote-learner", "A learner has caught up."),
           Map.entry("remove-damaged-replica", "A replica is corrupt."),
           Map.entry("remove-extra-replica", "The region has too many replicas."),

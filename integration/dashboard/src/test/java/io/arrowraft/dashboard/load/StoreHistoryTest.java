@@ -37,7 +37,8 @@ class StoreHistoryTest {
 
   private LoadInterval.Load sample() {
     CompletableFuture.supplyAsync(history::sample, sources.loop()).thenCompose(done -> done).join();
-    return history.samples().get(history.samples().size() - 1).load();
+    List<StoreHistory.Sample> samples = history.samples().join();
+    return samples.get(samples.size() - 1).load();
   }
 
   @Test

@@ -71,6 +71,11 @@ public final class KeyLabels {
         KeySpace.TRANSACTIONAL.keyAt(Bytes.wrap(endKey.toByteArray())));
   }
 
+  /** Returns the region boundary at which a table starts. */
+  public static ByteString startOf(long tableId) {
+    return ByteString.copyFrom(KeySpace.TRANSACTIONAL.regionKey(prefix(tableId)).toByteArray());
+  }
+
   /** Returns the tables that have keys in a range of plain keys, in key order. */
   public Collection<TableSchema> tablesIn(KeyRange range) {
     if (range.isEmpty()) {

@@ -18,7 +18,9 @@ import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.proto.store.RegionHashAtRequest;
 import io.arrowraft.proto.store.RegionHashAtResponse;
 import io.arrowraft.proto.store.ReportRemovedChunksRequest;
+import io.arrowraft.proto.store.StorePing;
 import io.arrowraft.raft.grpc.RaftAddressResolver;
+import io.arrowraft.runtime.rpc.RoundTrips;
 import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.server.consistency.ReplicaHash;
 import io.arrowraft.server.peer.OtherReplicas;
@@ -92,6 +94,18 @@ final class RemoteReplicas implements OtherReplicas {
     return addresses
         .addressOf(storeId)
         .thenCompose(address -> client.call(address, ClosedTimestamps.CLOSE, request, TIMEOUT));
+  }
+
+  CompletionStage<StorePing> ping(long storeId) {
+    return addresses
+        .addressOf(storeId)
+        .thenCompose(
+            address ->
+                client.call(
+                    address,
+                    StoreReportService.PING,
+                    StorePing.getDefaultInstance(),
+                    RoundTrips.TIMEOUT));
   }
 
   CompletionStage<ListChunksResponse> listChunks(long storeId, ListChunksRequest request) {

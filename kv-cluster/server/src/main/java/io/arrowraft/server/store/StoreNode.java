@@ -334,7 +334,10 @@ public final class StoreNode implements AutoCloseable {
             transportLoop);
     imports.start();
     bound.addAll(imports.services());
-    bound.add(new StoreReportService(environment, services, regions.regions()).bind());
+    bound.add(
+        new StoreReportService(
+                environment, services, regions.regions(), new RemoteReplicas(direct, addresses))
+            .bind());
     bound.addAll(hosted);
     closed = closedTimestamps(ident, memoryLocks, remote);
     bound.add(closed.service());

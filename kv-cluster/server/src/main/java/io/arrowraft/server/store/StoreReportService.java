@@ -10,9 +10,11 @@ import io.arrowraft.proto.store.ReadLoadRequest;
 import io.arrowraft.proto.store.ReadLoadResponse;
 import io.arrowraft.proto.store.ReportRemovedChunksRequest;
 import io.arrowraft.proto.store.ReportRemovedChunksResponse;
+import io.arrowraft.proto.store.StorePing;
 import io.arrowraft.proto.store.StoreReportsGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Environment;
+import io.arrowraft.runtime.rpc.RoundTrips;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcService;
@@ -39,17 +41,28 @@ final class StoreReportService {
 
   static final RpcMethod<ReportRemovedChunksRequest, ReportRemovedChunksResponse> REMOVED_CHUNKS =
       RpcMethods.of(StoreReportsGrpc.getReportRemovedChunksMethod());
+  static final RpcMethod<StorePing, StorePing> PING =
+      RpcMethods.of(StoreReportsGrpc.getPingMethod());
+
   private static final int QUEUE_MAX = 1024;
 
   private final Environment environment;
   private final StoreServices services;
   private final RegionStore regions;
   private final Executor pool;
+  private final RoundTrips<Long> roundTrips;
 
-  StoreReportService(Environment environment, StoreServices services, RegionStore regions) {
+  /**
+   * Creates the service.
+   *
+   * @param remote must not forward calls, which would hide a failed link from the pings
+   */
+  StoreReportService(
+      Environment environment, StoreServices services, RegionStore regions, RemoteReplicas remote) {
     this.environment = environment;
     this.services = services;
     this.regions = regions;
+    this.roundTrips = new RoundTrips<>(environment.time(), remote::ping);
     this.pool = environment.loops().newPool("report", 1, QUEUE_MAX);
   }
 
@@ -58,6 +71,7 @@ final class StoreReportService {
         .unary(
             RpcMethods.of(StoreReportsGrpc.getReadLoadMethod()),
             (request, call) -> onPool(() -> load(request)))
+        .unary(PING, (request, call) -> CompletableFuture.completedFuture(request))
         .unary(LIST_CHUNKS, (request, call) -> onPool(() -> chunks(request)))
         .unary(REMOVED_CHUNKS, (request, call) -> onPool(() -> rebuild(request)))
         .build();
@@ -78,6 +92,7 @@ final class StoreReportService {
         ReadLoadResponse.newBuilder()
             .setWallMillis(environment.time().wallMillis())
             .setNanos(environment.time().nanos())
+            .putAllRoundTripMicros(roundTrips.measure(request.getPingStoreIdsList()))
             .addAllBucketMicros(RequestLatencies.bounds())
             .addAllReads(services.slowLog().reads().counts())
             .addAllWrites(services.slowLog().writes().counts());

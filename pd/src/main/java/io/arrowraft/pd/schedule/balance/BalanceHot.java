@@ -188,7 +188,8 @@ public final class BalanceHot implements Scheduler {
       ClusterView view, TrafficKind aspect, RegionInfo region, long from, StoreView to) {
     return view.takesPeer(to, region)
         && !view.wouldUndo(region, from, to)
-        && (!requiresLeaderMove(aspect, region, from) || view.takesLeaders(to))
+        && (!requiresLeaderMove(aspect, region, from)
+            || (view.takesLeaders(to) && view.mayLead(region, to.id())))
         && view.mayRemovePeer(from, region)
         && PeerMove.fits(view, region, from, to);
   }

@@ -9,6 +9,7 @@ import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.schedule.ClusterView;
 import io.arrowraft.pd.schedule.StoreView;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.metapb.PeerRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +23,17 @@ final class PeerMove {
     return view.isFree(region) && view.isHealthy(region);
   }
 
-  /** Returns whether the placement rules are satisfied at least as well after the move. */
+  /**
+   * Returns whether the placement rules and the primary zone are satisfied at least as well after
+   * the move.
+   */
   static boolean fits(ClusterView view, RegionInfo region, long from, StoreView to) {
+    if (view.isInPrimaryZone(region, from)
+        && !view.isInPrimaryZone(region, to.id())
+        && (region.leaderStore() == from
+            || votersInPrimaryZone(view, region).equals(List.of(from)))) {
+      return false;
+    }
     List<Rule> rules = view.rules().rulesFor(region);
     if (rules.size() == 1
         && rules.get(0).constraints().isEmpty()
@@ -35,6 +45,15 @@ final class PeerMove {
     }
     RegionFit after = view.fit(ClusterView.moved(region, from, to.id()));
     return after.compareTo(view.fit(region)) >= 0 && isolatedAfter(view, region, from, to);
+  }
+
+  /** Returns the stores of the region's voters that are located in its primary zone. */
+  static List<Long> votersInPrimaryZone(ClusterView view, RegionInfo region) {
+    return region.peers().stream()
+        .filter(peer -> peer.getRole() == PeerRole.Voter)
+        .map(Peer::getStoreId)
+        .filter(store -> view.isInPrimaryZone(region, store))
+        .toList();
   }
 
   /** Returns whether a region that satisfies its only rule would become less isolated. */

@@ -116,7 +116,8 @@ public final class Scatterer {
     return after.stream()
         .filter(peer -> peer.getRole() == PeerRole.Voter)
         .filter(peer -> region.peer(peer.getId()).isEmpty() || region.healthy(peer))
-        .filter(peer -> view.takesLeaders(peer.getStoreId()) && view.mayLead(region, peer))
+        .filter(
+            peer -> view.takesLeaders(peer.getStoreId()) && view.mayLead(region, peer.getStoreId()))
         .min(
             Comparator.comparingInt((Peer peer) -> group.leaders.getOrDefault(peer.getStoreId(), 0))
                 .thenComparing(Peer::getStoreId))

@@ -8,6 +8,7 @@ import io.arrowraft.pd.schedule.balance.BalanceRegion;
 import io.arrowraft.pd.schedule.balance.EvictImpairedStores;
 import io.arrowraft.pd.schedule.balance.EvictLeader;
 import io.arrowraft.pd.schedule.balance.GrantLeader;
+import io.arrowraft.pd.schedule.balance.PreferPrimaryZone;
 import io.arrowraft.pd.schedule.balance.RejectLeader;
 import io.arrowraft.pd.schedule.balance.ShuffleHot;
 import io.arrowraft.pd.schedule.balance.ShuffleLeader;
@@ -26,7 +27,8 @@ final class SchedulerKinds {
           "balance-leader-scheduler",
           "balance-region-scheduler",
           "evict-slow-store-scheduler",
-          "label-scheduler");
+          "label-scheduler",
+          PreferPrimaryZone.NAME);
 
   private static final Map<String, Function<JsonNode, Scheduler>> KINDS = kinds();
 
@@ -39,6 +41,7 @@ final class SchedulerKinds {
     kinds.put(BalanceHot.NAME, config -> new BalanceHot());
     kinds.put("evict-slow-store-scheduler", config -> new EvictImpairedStores());
     kinds.put("label-scheduler", config -> new RejectLeader());
+    kinds.put(PreferPrimaryZone.NAME, config -> new PreferPrimaryZone());
     kinds.put(EvictLeader.NAME, EvictLeader::new);
     kinds.put(GrantLeader.NAME, GrantLeader::new);
     kinds.put("shuffle-leader-scheduler", config -> new ShuffleLeader());

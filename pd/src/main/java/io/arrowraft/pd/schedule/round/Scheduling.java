@@ -46,7 +46,7 @@ public final class Scheduling {
   private final CheckerPauses pauses;
   private final SplitTimes splits;
   private final CorruptReplicaReports corruption;
-  private final StoreStateLogger storeWatch = new StoreStateLogger();
+  private final StoreStability stability;
   private final Patrol patrol;
   private final SchedulerCatalog catalog;
   private final Scatterer scatterer = new Scatterer();
@@ -79,6 +79,7 @@ public final class Scheduling {
     this.controller = new OperatorController(time, regions, limiter, this::isAlive);
     this.corruption = new CorruptReplicaReports(regions);
     this.pauses = new CheckerPauses(time);
+    this.stability = new StoreStability(settings, time);
     this.splits =
         new SplitTimes(time, () -> settings.config().get(ClusterSettings.SPLIT_MERGE_INTERVAL));
     this.patrol =
@@ -95,6 +96,7 @@ public final class Scheduling {
             flow,
             store -> reportedMib.getOrDefault(store, regions.storePeers(store).mib()),
             corruption::isCorrupt,
+            stability::isStable,
             peerIds,
             random);
   }
@@ -127,7 +129,6 @@ public final class Scheduling {
     flow.reset();
     splits.reset();
     corruption.reset();
-    storeWatch.reset();
     reportedMib.clear();
     patrol.reset();
   }
@@ -135,6 +136,10 @@ public final class Scheduling {
   /** Processes an accepted region heartbeat. */
   public void onHeartbeat(RegionInfo region, ReportOutcome.Accepted outcome) {
     flow.report(region);
+    long before = outcome.previous().map(RegionInfo::leaderStore).orElse(0L);
+    if (before != 0 && before != region.leaderStore() && !controller.isBusy(region.id())) {
+      stability.failed(before);
+    }
     changed(region, outcome);
   }
 
@@ -190,11 +195,13 @@ public final class Scheduling {
   public void round() {
     controller.sweep();
     flow.sweep();
-    storeWatch.update(stores.all(), settings.config());
     if (suspended || settings.config().get(ClusterSettings.HALT_SCHEDULING)) {
       return;
     }
     ClusterView view = view();
+    view.stores().stream()
+        .filter(StoreView::isDisconnected)
+        .forEach(store -> stability.failed(store.id()));
     patrol.run(view, controller);
     for (SchedulerCatalog.Entry entry : catalog.entries()) {
       if (entry.isDue(time.nanos())) {

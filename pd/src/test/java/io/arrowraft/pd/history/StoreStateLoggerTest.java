@@ -1,4 +1,4 @@
-package io.arrowraft.pd.schedule.round;
+package io.arrowraft.pd.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.arrowraft.pd.schedule.round;
+package io.arrowraft.pd.history;
 
 import io.arrowraft.pd.settings.ScheduleConfig;
 import io.arrowraft.pd.store.StoreStatus;

@@ -1,0 +1,168 @@
+package io.arrowraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.arrowraft.dashboard.main.DashboardExtension;
+import io.arrowraft.embedded.EmbeddedCluster;
+import io.arrowraft.embedded.EmbeddedOptions;
+import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.sql.text.Dialect;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Follows a table's primary zone through schema changes, with {@code ctl} and real stores. */
+@Tag("nightly")
+class ZoneCommandsIT {
+  private static EmbeddedCluster cluster;
+  private static SqlEngine engine;
+
+  private record CommandResult(int code, String out, String err) {}
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    cluster =
+        EmbeddedCluster.start(EmbeddedOptions.defaults(directory).withStores(3))
+            .extendPlacementDrivers(DashboardExtension::new);
+    engine =
+        SqlEngine.start(
+            SqlSettings.fixed()
+                .with(SqlSettings.LABELS, Map.of("zone", "b"))
+                .with(SqlSettings.PD_ENDPOINTS, List.of(cluster.pdAddress())),
+            new SimpleMeterRegistry());
+    engine.register("sql-1:4000", () -> true);
+    char zone = 'a';
+    for (JsonNode store :
+        new ObjectMapper().readTree(ctl("store", "--json").out()).path("stores")) {
+      String label = "{\"zone\":\"" + zone++ + "\"}";
+      assertThat(http("/pd/api/v1/store/" + store.at("/store/id") + "/label", label))
+          .doesNotContain("error");
+    }
+    assertThat(ctl("config", "set", "schedule.primary-zone-return-delay", "1s").code()).isZero();
+  }
+
+  @AfterAll
+  static void stop() {
+    engine.close();
+    cluster.close();
+  }
+
+  @Test
+  void tableKeepsItsPrimaryZoneUntilItIsDropped() throws Exception {
+    try (TestSession session =
+        new TestSession(
+            engine, engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "test", () -> {}))) {
+      session.run(
+          "CREATE DATABASE shop",
+          "CREATE TABLE shop.early (id INT PRIMARY KEY)",
+          "CREATE TABLE shop.orders (id INT PRIMARY KEY, n INT NOT NULL, KEY by_n (n))",
+          "CREATE TABLE shop.late (id INT PRIMARY KEY)",
+          "INSERT INTO shop.orders VALUES (1, 1)");
+      assertThat(ctl("zone", "primary", "x", "--table", "shop.orders").err())
+          .contains("'x'", "a, b, c");
+      assertThat(ctl("zone", "primary", "a").code()).isZero();
+      assertThat(ctl("zone", "primary", "b", "--table", "shop.orders").code()).isZero();
+      awaitLeaders("shop.orders");
+
+      session.run("TRUNCATE shop.orders");
+      awaitLeaders("shop.orders");
+      session.run(
+          "INSERT INTO shop.orders VALUES (1, 1)",
+          "ALTER TABLE shop.orders DROP PRIMARY KEY, ADD PRIMARY KEY (n, id)",
+          "RENAME TABLE shop.orders TO shop.sales");
+      awaitLeaders("shop.sales");
+
+      await("(?s).*renamed to shop.sales.*", "event", "--kind", "ddl");
+      session.run("DROP TABLE shop.sales");
+      await("APPLIES[^\n]*\nthe cluster +a +(\\d+) of \\1\n", "zone", "primary");
+    }
+    await(
+        "(?s).*Dropped table shop.sales.*truncated, copied or replaced.*Created table shop.orders.*",
+        "event",
+        "--kind",
+        "ddl");
+    await("(?s).*\\(primary-zone-leader\\).*", "event", "--kind", "move");
+    assertThat(ctl("zone", "primary", "--clear").code()).isZero();
+    await("APPLIES[^\n]*\n", "zone", "primary");
+  }
+
+  /** The other tables are in zone a, although they have shared a region with this one. */
+  private static void awaitLeaders(String table) {
+    await(
+        "APPLIES[^\n]*\nthe cluster +a +(\\d+) of \\1\n" + table + " +b +1 of 1\n",
+        "zone",
+        "primary");
+  }
+
+  @Test
+  void reportsTheLossOfThePlacementDriverAndTheLatencyBetweenStores() throws Exception {
+    await("(?s).*\\nb .*all SQL servers.*", "zone");
+    CommandResult failure = ctl("zone", "failure", "b");
+    assertThat(failure.code()).isOne();
+    assertThat(failure.err())
+        .contains(
+            "no zone",
+            "Unavailable if zone b fails: the placement driver, and so all transactions; all SQL servers.");
+    assertThat(ctl("zone", "failure", "x").err()).contains("The known zones are: a, b, c.");
+    await(
+        "(?s).*\nstore \\d+ \\(b\\) +[\\d.]+ .?s +- +[\\d.]+ .?s.*\npd-1( +[\\d.]+ .?s){3}.*",
+        "latency");
+  }
+
+  private static String http(String path, String body) throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + cluster.pdAddress() + path))
+            .version(HttpClient.Version.HTTP_1_1);
+    request
+        .header("Content-Type", "application/json")
+        .POST(HttpRequest.BodyPublishers.ofString(body));
+    return HttpClient.newHttpClient()
+        .send(request.build(), HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+
+  private static void await(String pattern, String... arguments) {
+    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+    for (CommandResult result = ctl(arguments);
+        !result.out().matches(pattern);
+        result = ctl(arguments)) {
+      assertThat(System.nanoTime() - deadline)
+          .as("waiting for %s in %s", pattern, result)
+          .isNegative();
+      LockSupport.parkNanos(200_000_000);
+    }
+  }
+
+  private static CommandResult ctl(String... arguments) {
+    String[] all =
+        Stream.concat(Stream.of("ctl", "--pd=" + cluster.pdAddress()), Stream.of(arguments))
+            .toArray(String[]::new);
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    CommandLine command = ArrowraftCommand.commandLine(all);
+    int code =
+        command.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true)).execute(all);
+    return new CommandResult(code, out.toString(), err.toString());
+  }
+}
