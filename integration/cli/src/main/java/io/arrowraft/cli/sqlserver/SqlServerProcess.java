@@ -23,6 +23,7 @@ import io.arrowraft.sql.mysql.MysqlServer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -94,10 +95,12 @@ public final class SqlServerProcess implements AutoCloseable {
             .get("/diagnostics", telemetry.diagnosticsRoute())
             .get(
                 "/config/settings",
-                (request, parts) -> done(HttpResult.json(ConfigJson.details(settings).toString())))
+                (request, parts) ->
+                    done(HttpResult.json(ConfigJson.details(shownSettings()).toString())))
             .get(
                 "/config",
-                (request, parts) -> done(HttpResult.json(ConfigJson.tree(settings).toString())))
+                (request, parts) ->
+                    done(HttpResult.json(ConfigJson.tree(shownSettings()).toString())))
             .get("/status", (request, parts) -> probes.ready())
             .build();
     status =
@@ -119,6 +122,19 @@ public final class SqlServerProcess implements AutoCloseable {
     } catch (UnknownHostException unnamed) {
       return host;
     }
+  }
+
+  /** Every client can read the settings, but Spark properties can have credentials. */
+  private Configuration shownSettings() {
+    List<String> properties = settings.get(SqlSettings.SPARK_PROPERTIES);
+    return properties.isEmpty()
+        ? settings
+        : settings.with(
+            settings.source(SqlSettings.SPARK_PROPERTIES),
+            SqlSettings.SPARK_PROPERTIES,
+            properties.stream()
+                .map(each -> each.substring(0, each.indexOf('=')) + "=(hidden)")
+                .toList());
   }
 
   private Optional<String> unreadyReason() {

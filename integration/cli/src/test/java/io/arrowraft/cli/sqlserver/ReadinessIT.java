@@ -57,6 +57,19 @@ class ReadinessIT {
   }
 
   @Test
+  void hidesTheValuesOfSparkProperties() {
+    Configuration settings =
+        SETTINGS.with(SqlSettings.SPARK_PROPERTIES, List.of("spark.token=canary"));
+    try (SqlServerProcess server = SqlServerProcess.start(settings, ProcessMeters.prometheus())) {
+      for (String path : List.of("/config", "/config/settings")) {
+        assertThat(get(server.statusAddress(), path))
+            .contains("spark.token")
+            .doesNotContain("canary");
+      }
+    }
+  }
+
+  @Test
   @Tag("nightly")
   void serversReportWhatTheyCannotReach(@TempDir Path directory) {
     try (OneStoreCluster cluster = new OneStoreCluster(directory);
