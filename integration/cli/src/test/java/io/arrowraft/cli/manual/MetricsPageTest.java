@@ -165,7 +165,12 @@ class MetricsPageTest {
 
     // These are names in SQL.
     literals.removeAll(
-        Set.of("arrowraft_all", "arrowraft_any", "arrowraft_dialect", "arrowraft_route"));
+        Set.of(
+            "arrowraft_all",
+            "arrowraft_any",
+            "arrowraft_dialect",
+            "arrowraft_max_staleness",
+            "arrowraft_route"));
 
     assertThat(literals).hasSizeGreaterThan(50);
     assertThat(literals)
