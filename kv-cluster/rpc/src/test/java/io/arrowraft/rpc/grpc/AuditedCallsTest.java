@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.proto.backup.BackupLocation;
 import io.arrowraft.proto.backup.RunTaskRequest;
+import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.rpc.http.CsrfGuard;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
@@ -14,6 +15,9 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +60,13 @@ class AuditedCallsTest {
                     new CsrfGuard(SecurityOptions.none()),
                     Caller.UNCHECKED,
                     audit)
-                .toArray(ChannelHandler[]::new));
+                .toArray(ChannelHandler[]::new)) {
+          @Override
+          public SocketAddress remoteAddress() {
+            return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+          }
+        };
+    BudgetedChannel.open(connection, new ConnectionBudget(1, 1 << 20, SystemTime.INSTANCE));
     connection.writeInbound(
         Unpooled.copiedBuffer(
             "POST /config HTTP/1.1\r\nHost: localhost\r\nOrigin: https://evil.example\r\n\r\n",

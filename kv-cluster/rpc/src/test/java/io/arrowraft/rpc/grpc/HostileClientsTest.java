@@ -8,6 +8,7 @@ import com.google.protobuf.BytesValue;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.rpc.RpcService;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +52,20 @@ class HostileClientsTest {
               .setFullMethodName("test.Files/Fetch")
               .build());
 
-  private final ConnectionBudget budget = new ConnectionBudget(16, 32 * MIB, SystemTime.INSTANCE);
+  private final AtomicLong nanos = new AtomicLong();
+  private final TimeSource time =
+      new TimeSource() {
+        @Override
+        public long nanos() {
+          return nanos.get();
+        }
+
+        @Override
+        public long wallMillis() {
+          return 0;
+        }
+      };
+  private final ConnectionBudget budget = new ConnectionBudget(16, 32 * MIB, time);
   private final RpcServer server =
       new GrpcRpcServers("test", GrpcTransportOptions.defaults(), SystemTime.INSTANCE)
           .withBudget(budget)
@@ -100,6 +115,8 @@ class HostileClientsTest {
     }
 
     await(() -> budget.evictions() >= 4);
+    // Only the age of its backlog distinguishes a stalled reader from a large request.
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     assertServes();
   }
 
