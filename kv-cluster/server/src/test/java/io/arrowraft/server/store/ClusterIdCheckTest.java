@@ -11,6 +11,7 @@ import io.arrowraft.proto.ingest.ImportCopiesGrpc;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.kvrpcpb.RawGetRequest;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.route.RoutesGrpc;
 import io.arrowraft.proto.store.ListRegionsRequest;
 import io.arrowraft.proto.store.StoreAdminGrpc;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
@@ -24,6 +25,7 @@ import io.arrowraft.runtime.rpc.RpcService;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.peer.TestPd;
+import io.arrowraft.server.stale.ClosedTimestamps;
 import io.arrowraft.server.state.RegionRecords;
 import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.memory.MemoryEngine;
@@ -90,12 +92,16 @@ class ClusterIdCheckTest {
       for (RpcService.Binding<?, ?> binding : service.bindings().values()) {
         String method = binding.method().fullName();
         assertThat(rejects(binding, Map.of(ClusterIdentity.HEADER, "5"))).as(method).isTrue();
-        // Change scans, imports and the schema changes of restricted users come from clients, which
-        // send no
-        // header. Neither does the survey, from which a recovery learns the cluster id.
+        // Change scans, imports, probes, closed timestamps and the schema changes of restricted
+        // users come from
+        // clients,
+        // which send no header. Neither does the survey, from which a recovery learns the cluster
+        // id.
         if (method.startsWith("arrowraft.")
             && !method.startsWith(HistoryGrpc.SERVICE_NAME)
             && !method.startsWith(GrantsGrpc.SERVICE_NAME)
+            && !method.startsWith(RoutesGrpc.SERVICE_NAME)
+            && !method.equals(ClosedTimestamps.LIST.fullName())
             && !method.startsWith(ImportCopiesGrpc.SERVICE_NAME)
             && !method.equals(RecoveryRecordKeeper.SURVEY.fullName())) {
           assertThat(rejects(binding, Map.of())).as(method).isTrue();
