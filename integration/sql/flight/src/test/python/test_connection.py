@@ -111,24 +111,30 @@ def test_cancel_stops_a_statement_that_waits_for_a_lock(address, database, curso
     cursor.execute("INSERT INTO t VALUES (1, 0)")
     with arrowraft.connect(address, database=database) as holder, holder.cursor() as locking:
 
-        def wait_until_update_is_running(expected: bool) -> None:
-            deadline = time.monotonic() + 60
-            while ("4713" in str(locking.execute("SHOW PROCESSLIST").fetchall())) != expected:
-                assert time.monotonic() < deadline
-                time.sleep(0.01)
+        def update_is_running() -> bool:
+            return "n = 4713" in str(locking.execute("SHOW PROCESSLIST").fetchall())
 
         def cancel() -> None:
-            wait_until_update_is_running(True)
-            cursor.adbc_cancel()
+            # The process list also shows the preparation, so the first cancellation can come too early.
+            while not ended.wait(0.05):
+                if update_is_running():
+                    cursor.adbc_cancel()
 
         locking.execute("BEGIN")
         locking.execute("UPDATE t SET n = 1")
+        ended = threading.Event()
         canceller = threading.Thread(target=cancel)
         canceller.start()
-        with pytest.raises(OperationalError, match="(?i)cancel"):
-            cursor.execute("UPDATE t SET n = 4713")
-        canceller.join()
-        wait_until_update_is_running(False)
+        try:
+            with pytest.raises(OperationalError, match="(?i)cancel"):
+                cursor.execute("UPDATE t SET n = 4713")
+        finally:
+            ended.set()
+            canceller.join()
+        deadline = time.monotonic() + 60
+        while update_is_running():
+            assert time.monotonic() < deadline
+            time.sleep(0.01)
         locking.execute("COMMIT")
     assert cursor.execute("SELECT n FROM t").fetchall() == [(1,)]
 
