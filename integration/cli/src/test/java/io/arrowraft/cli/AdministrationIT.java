@@ -412,10 +412,10 @@ class AdministrationIT {
         .forEach(shown::add);
     assertThat(shown.stream().map(name -> name.replaceFirst(SERIES, "")))
         .contains("jvm_memory_used_bytes", "arrowraft_pd_regions", "arrowraft_store_regions");
-    // MetricsPageTest compares this page with the metrics of a running SQL server.
+    // MetricsPageTest compares this page with the metrics of a running SQL server and dashboard.
     Path page =
         Path.of(System.getProperty("arrowraft.home"), "integration/docs/reference/metrics.md");
-    Pattern.compile("`(arrowraft_sql_\\w+)` \\| (histogram)?")
+    Pattern.compile("`(arrowraft_sql_\\w+|arrowraft_pd_critical_zones)` \\| (histogram)?")
         .matcher(Files.readString(page))
         .results()
         .forEach(

@@ -89,8 +89,10 @@ class ZoneCommandsIT {
       awaitLeaders("shop.orders");
       session.run(
           "INSERT INTO shop.orders VALUES (1, 1)",
-          "ALTER TABLE shop.orders DROP PRIMARY KEY, ADD PRIMARY KEY (n, id)",
-          "RENAME TABLE shop.orders TO shop.sales");
+          "ALTER TABLE shop.orders DROP PRIMARY KEY, ADD PRIMARY KEY (n, id)");
+      // The event log compares catalogs, so it would merge the copy and the renaming.
+      awaitLeaders("shop.orders");
+      session.run("RENAME TABLE shop.orders TO shop.sales");
       awaitLeaders("shop.sales");
 
       await("(?s).*renamed to shop.sales.*", "event", "--kind", "ddl");
