@@ -139,4 +139,5 @@ nav:
       - Internals: project/internals.md
       - Correctness rules: correctness.md
       - Testing: project/testing.md
+      - Jepsen-style test: project/jepsen.md
       - Decision records: project/decisions/index.md

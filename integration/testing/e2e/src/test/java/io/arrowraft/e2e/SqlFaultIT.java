@@ -1,10 +1,9 @@
 package io.arrowraft.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.arrowraft.e2e.load.SqlBank;
+import io.arrowraft.e2e.load.SqlWorkers;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a bank workload through two SQL servers while they and the stores are killed. */
 @Tag("nightly")
 class SqlFaultIT {
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int COMMITS_PER_STEP = 30;
 
   @Test
@@ -31,8 +29,9 @@ class SqlFaultIT {
     int[] ports = LocalCluster.freePorts(3);
     try (LocalCluster cluster = LocalCluster.startWithSql(data, 3)) {
       LocalCluster second = launchSqlServer(data, cluster, ports);
-      try (SqlBank bank = new SqlBank(cluster.sqlPort(), ports[0])) {
-        awaitProgress(bank);
+      try (SqlWorkers workers = SqlWorkers.onLoopback(cluster.sqlPort(), ports[0])) {
+        SqlBank bank = new SqlBank(workers).start(3);
+        workers.awaitCommits(COMMITS_PER_STEP);
         for (int round = 0; round < rounds; round++) {
           // The supervisor restarts its own processes.
           cluster.kill("store-" + (round % 3 + 1));
@@ -42,7 +41,7 @@ class SqlFaultIT {
           } else {
             cluster.kill("sql");
           }
-          awaitProgress(bank);
+          workers.awaitCommits(COMMITS_PER_STEP);
         }
         bank.verify();
       } finally {
@@ -63,17 +62,5 @@ class SqlFaultIT {
             "--port=" + ports[0],
             "--flight-port=" + ports[1],
             "--status-port=" + ports[2]));
-  }
-
-  /** Waits until more transfers have committed through both servers. */
-  private static void awaitProgress(SqlBank bank) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    for (int server = 0; server < 2; server++) {
-      long wanted = bank.commits(server) + COMMITS_PER_STEP;
-      while (bank.commits(server) < wanted) {
-        assertThat(deadline - System.nanoTime()).as("time left for server %d", server).isPositive();
-        Thread.sleep(50);
-      }
-    }
   }
 }

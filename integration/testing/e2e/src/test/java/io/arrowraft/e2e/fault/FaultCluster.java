@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 /**
  * A cluster of placement driver and store processes without a supervisor, so that only the test
  * restarts them. On a {@link NamespaceNetwork}, store N runs on node N. A single placement driver
- * runs on node 0; with several members, member N shares node N with store N. Otherwise all
- * processes listen on loopback.
+ * runs on node 0; with several members, member N shares node N with store N, and each node is a
+ * zone. Otherwise all processes listen on loopback.
  */
 final class FaultCluster implements AutoCloseable {
   private static final int PD_PORT = 2379;
@@ -45,9 +45,10 @@ final class FaultCluster implements AutoCloseable {
    *     ownership
    * @param storesMax maximum number of stores, including those added later
    * @param pdMembers number of placement driver members
-   * @param arguments extra command-line arguments for every process
+   * @param arguments extra command-line arguments for each placement driver and store
    * @param storeArguments extra command-line arguments for each store
    * @param storeJvm JVM options for each store
+   * @param clocks the clocks of the nodes, if they are not to use the machine's
    */
   record Options(
       Optional<NamespaceNetwork> network,
@@ -55,30 +56,37 @@ final class FaultCluster implements AutoCloseable {
       int pdMembers,
       List<String> arguments,
       List<String> storeArguments,
-      String storeJvm) {
+      String storeJvm,
+      Optional<NodeClocks> clocks) {
 
     /** Arguments that make a killed process lose its unsynced writes. */
     static final List<String> LOSE_UNSYNCED_WRITES = List.of("--manual-wal-flush");
 
     /** Returns the default options. */
     static Options of(Optional<NamespaceNetwork> network, int storesMax) {
-      return new Options(network, storesMax, 1, List.of(), List.of(), STORE_JVM);
+      return new Options(network, storesMax, 1, List.of(), List.of(), STORE_JVM, Optional.empty());
     }
 
     Options withArguments(List<String> others) {
-      return new Options(network, storesMax, pdMembers, others, storeArguments, storeJvm);
+      return new Options(network, storesMax, pdMembers, others, storeArguments, storeJvm, clocks);
     }
 
     Options withStoreArguments(String... others) {
-      return new Options(network, storesMax, pdMembers, arguments, List.of(others), storeJvm);
+      return new Options(
+          network, storesMax, pdMembers, arguments, List.of(others), storeJvm, clocks);
     }
 
     Options withPdMembers(int members) {
-      return new Options(network, storesMax, members, arguments, storeArguments, storeJvm);
+      return new Options(network, storesMax, members, arguments, storeArguments, storeJvm, clocks);
+    }
+
+    Options withClocks(NodeClocks own) {
+      return new Options(
+          network, storesMax, pdMembers, arguments, storeArguments, storeJvm, Optional.of(own));
     }
 
     Options withStoreJvm(String others) {
-      return new Options(network, storesMax, pdMembers, arguments, storeArguments, others);
+      return new Options(network, storesMax, pdMembers, arguments, storeArguments, others, clocks);
     }
   }
 
@@ -153,6 +161,7 @@ final class FaultCluster implements AutoCloseable {
                 "--host=" + host(pdNode(member)),
                 "--port=" + pdPort(member),
                 "--data=" + data.resolve(name)));
+    arguments.addAll(options.arguments());
     if (joins) {
       arguments.add("--join=" + pdAddress(1));
     } else if (options.pdMembers() > 1) {
@@ -191,6 +200,7 @@ final class FaultCluster implements AutoCloseable {
                 "--pd=" + pdAddress(),
                 "--set=memory-usage-limit=1GiB",
                 "--data=" + directory));
+    arguments.addAll(options.arguments());
     arguments.addAll(options.storeArguments());
     arguments.addAll(List.of(ownArguments));
     return new ServerNode(
@@ -213,9 +223,12 @@ final class FaultCluster implements AutoCloseable {
   private List<String> command(int node, String... arguments) {
     List<String> command = new ArrayList<>();
     network.ifPresent(present -> command.addAll(present.at(node)));
+    options.clocks().ifPresent(clocks -> command.addAll(clocks.at(node)));
     command.add(launcher.toString());
     command.addAll(List.of(arguments));
-    command.addAll(options.arguments());
+    if (network.isPresent() && options.pdMembers() > 1) {
+      command.add("--labels=zone=" + zone(node));
+    }
     command.add("--stop-with-parent");
     // Running without TLS is safe, because the network is private to the test.
     command.add("--insecure");
@@ -269,6 +282,20 @@ final class FaultCluster implements AutoCloseable {
     List<ServerNode> all = new ArrayList<>(pds);
     all.addAll(stores);
     return all;
+  }
+
+  List<ServerNode> sqlServers() {
+    return List.copyOf(sqlServers);
+  }
+
+  /** Returns the name of a node's zone. */
+  static char zone(int node) {
+    return (char) ('a' + node - 1);
+  }
+
+  /** Returns the processes of a node, in a cluster that has one of each type on every node. */
+  List<ServerNode> on(int node) {
+    return List.of(sqlServers.get(node - 1), stores.get(node - 1), pds.get(node - 1));
   }
 
   /** Returns a node's index in the {@link NamespaceNetwork}. */

@@ -9,6 +9,8 @@ import io.arrowraft.client.options.Timeouts;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.e2e.load.StoreInspector;
+import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.region.KeySpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -102,6 +104,14 @@ final class FaultSession implements AutoCloseable {
         "a replica of each region on each of three stores",
         RECOVERY_TIMEOUT,
         () -> inspector.regionWithoutReplicas(replicas));
+  }
+
+  /** Splits the regions at the start of a table, and returns that key. */
+  Bytes splitTable(String name) {
+    Bytes start =
+        Bytes.wrap(client.await(client.tables().open(name)).range().start().toByteArray());
+    client.await(client.split(KeySpace.TRANSACTIONAL, List.of(start)));
+    return start;
   }
 
   /** Disables leader balancing, so that any later election is caused by missed messages. */

@@ -1,10 +1,14 @@
 package io.arrowraft.e2e.fault;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * A network namespace for each node, all bridged to the test process. Traffic between two nodes is
@@ -16,6 +20,9 @@ final class NamespaceNetwork implements AutoCloseable {
   /** The node index of the test process, and therefore of all clients, in {@link #cut}. */
   static final int CLIENTS = -1;
 
+  /** The index of a gateway with a hardware address that no interface has. */
+  private static final int VOID = 200;
+
   private static final Pattern SPACE = Pattern.compile("ar(\\d+)n\\d+");
 
   private record Cut(int from, int to) {}
@@ -24,7 +31,8 @@ final class NamespaceNetwork implements AutoCloseable {
   private final String subnet;
   private final int nodes;
   private final List<Cut> cuts = new ArrayList<>();
-  private final List<Cut> drops = new ArrayList<>();
+
+  private Process delayLine;
 
   private NamespaceNetwork(int nodes) {
     this.nodes = nodes;
@@ -87,10 +95,12 @@ final class NamespaceNetwork implements AutoCloseable {
           "netns",
           space(node));
       HostCommands.run("ip", "link", "set", outside, "master", bridge(), "up");
-      HostCommands.run(
-          "ip", "-n", space(node), "address", "add", address(node) + "/24", "dev", "eth0");
-      HostCommands.run("ip", "-n", space(node), "link", "set", "lo", "up");
-      HostCommands.run("ip", "-n", space(node), "link", "set", "eth0", "up");
+      ip(node, "address add " + address(node) + "/24 dev eth0");
+      ip(node, "link set lo up");
+      ip(node, "link set eth0 up");
+      ip(
+          node,
+          "neighbour add " + address(VOID) + " lladdr 02:00:00:00:00:01 nud permanent dev eth0");
     }
   }
 
@@ -104,9 +114,33 @@ final class NamespaceNetwork implements AutoCloseable {
     return List.of("ip", "netns", "exec", space(node));
   }
 
+  /** Delays all packets between nodes, but not those of the test process, from now on. */
+  void delay(Duration oneWay) throws IOException {
+    Path script = Path.of("src/test/resources/delay-packets.py");
+    List<String> command = new ArrayList<>(List.of("python3", script.toString()));
+    command.add(Long.toString(oneWay.toMillis()));
+    IntStream.range(0, nodes).forEach(node -> command.add(tunnel(node) + "=" + address(node)));
+    delayLine = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    if (!"ready".equals(delayLine.inputReader().readLine())) {
+      throw new IOException(script + " could not create its TUN devices");
+    }
+    for (int node = 0; node < nodes; node++) {
+      HostCommands.run("ip", "link", "set", tunnel(node), "netns", space(node));
+      ip(node, "link set " + tunnel(node) + " mtu 32000 up");
+    }
+    for (int from = 0; from < nodes; from++) {
+      for (int to = 0; to < nodes; to++) {
+        if (from != to) {
+          // The routes of faults have the metric 0, so they take precedence.
+          ip(from, "route add %s dev %s metric 1".formatted(address(to), tunnel(from)));
+        }
+      }
+    }
+  }
+
   /** Blocks traffic from one node to another. {@code from} must not be {@link #CLIENTS}. */
   void cut(int from, int to) {
-    HostCommands.run("ip", "-n", space(from), "route", "add", "blackhole", address(to) + "/32");
+    ip(from, "route add blackhole " + address(to) + " proto static");
     cuts.add(new Cut(from, to));
   }
 
@@ -127,41 +161,27 @@ final class NamespaceNetwork implements AutoCloseable {
   void drop(int one, int other) {
     for (Cut link : List.of(new Cut(one, other), new Cut(other, one))) {
       if (link.from() != CLIENTS) {
-        // No interface has this hardware address.
-        HostCommands.run(
-            "ip",
-            "-n",
-            space(link.from()),
-            "neighbour",
-            "replace",
-            address(link.to()),
-            "lladdr",
-            "02:00:00:00:00:01",
-            "nud",
-            "permanent",
-            "dev",
-            "eth0");
-        drops.add(link);
+        ip(
+            link.from(),
+            "route add %s via %s proto static".formatted(address(link.to()), address(VOID)));
+        cuts.add(link);
       }
     }
   }
 
   /** Restores all connectivity. */
   void heal() {
-    for (Cut link : drops) {
-      HostCommands.run(
-          "ip", "-n", space(link.from()), "neighbour", "del", address(link.to()), "dev", "eth0");
-    }
-    drops.clear();
     for (Cut cut : cuts) {
-      HostCommands.run(
-          "ip", "-n", space(cut.from()), "route", "del", "blackhole", address(cut.to()) + "/32");
+      ip(cut.from(), "route flush exact " + address(cut.to()) + "/32 proto static");
     }
     cuts.clear();
   }
 
   @Override
   public void close() {
+    if (delayLine != null) {
+      delayLine.destroy();
+    }
     for (int node = 0; node < nodes; node++) {
       if (spaces().contains(space(node))) {
         // This also deletes the namespace's link.
@@ -192,6 +212,14 @@ final class NamespaceNetwork implements AutoCloseable {
         .lines()
         .map(line -> line.replaceFirst(" .*", ""))
         .toList();
+  }
+
+  private void ip(int node, String command) {
+    HostCommands.run(("ip -n " + space(node) + " " + command).split(" ", -1));
+  }
+
+  private String tunnel(int node) {
+    return id + "t" + node;
   }
 
   private String bridge() {

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.Program;
-import io.arrowraft.e2e.SqlBank;
 import io.arrowraft.e2e.load.FaultLoad;
+import io.arrowraft.e2e.load.SqlBank;
+import io.arrowraft.e2e.load.SqlWorkers;
 import io.arrowraft.runtime.rpc.ProtocolVersion;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,8 @@ class ReleaseUpgradeIT {
     FaultCluster.Options options = FaultCluster.Options.of(Optional.empty(), 3).withPdMembers(3);
     try (FaultSession session = FaultSession.of(FaultCluster.start(old, data, 3, options));
         Program oldSql = sqlServer(old, session, ports);
-        SqlBank bank = new SqlBank(readyPort(oldSql, ports))) {
+        SqlWorkers workers = SqlWorkers.onLoopback(readyPort(oldSql, ports))) {
+      SqlBank bank = new SqlBank(workers).start(3);
       session.runWithFault(
           new FaultLoad.WorkerCounts("upgrade", 1, 2, 2),
           load -> {
@@ -53,21 +55,21 @@ class ReleaseUpgradeIT {
               node.start().awaitReady();
               awaitProbe(node, session.cluster().pds().contains(node) ? "/health" : "/ready");
               FaultSession.awaitProgress(load, "writes after upgrading " + node.name(), TIMEOUT);
-              awaitCommits(bank);
+              workers.awaitCommits(COMMITS_PER_STEP);
             }
             // The new protocol is enabled only now. The next leader must continue with it.
             awaitRaisedVersion(session);
-            awaitCommits(bank);
+            workers.awaitCommits(COMMITS_PER_STEP);
             ServerNode leader = session.leadingPd();
             leader.kill();
             leader.start().awaitReady();
-            awaitCommits(bank);
+            workers.awaitCommits(COMMITS_PER_STEP);
 
             oldSql.process().destroy();
             oldSql.success();
             try (Program newSql = sqlServer(LocalCluster.launcher(), session, ports)) {
               newSql.awaitReady();
-              awaitCommits(bank);
+              workers.awaitCommits(COMMITS_PER_STEP);
               // This ends the transfers, so that the session can compare the replicas.
               bank.verify();
             }
@@ -137,15 +139,6 @@ class ReleaseUpgradeIT {
           return Optional.of(search.output())
               .filter(lines -> !lines.contains(ProtocolVersion.CURRENT.toString()));
         });
-  }
-
-  private static void awaitCommits(SqlBank bank) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    long wanted = bank.commits(0) + COMMITS_PER_STEP;
-    while (bank.commits(0) < wanted) {
-      assertThat(deadline - System.nanoTime()).as("time left for SQL transfers").isPositive();
-      Thread.sleep(50);
-    }
   }
 
   private static Path earlierLauncher() {

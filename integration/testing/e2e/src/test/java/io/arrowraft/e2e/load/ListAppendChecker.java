@@ -29,10 +29,10 @@ import java.util.TreeMap;
  * <ul>
  *   <li>A plain read occurs at the snapshot, and a locking read at the commit. It follows the
  *       commit of the version that it returned, and precedes the commit of the next version.
- *   <li>The commit of a version precedes the snapshot of the next writer if that is optimistic, and
- *       otherwise only its commit. This permits the lost updates of MySQL's {@code REPEATABLE
- *       READ}.
- *   <li>An acknowledged commit precedes the snapshot of every transaction that was invoked later.
+ *   <li>The commit of a version precedes the commit of the next writer, but not its snapshot. This
+ *       permits the lost updates of MySQL's {@code REPEATABLE READ}.
+ *   <li>An acknowledged commit precedes the snapshot of every transaction that was invoked later,
+ *       unless that is a stale read.
  * </ul>
  *
  * <p>The plain reads of failed transactions are checked too.
@@ -117,8 +117,7 @@ final class ListAppendChecker {
       }
       tookEffect.set(writer);
       if (previous != null && !previous.equals(writer)) {
-        boolean optimistic = history.get(writer).kind() == Kind.OPTIMISTIC;
-        graph.add(commit(previous), optimistic ? snapshot(writer) : commit(writer), Type.WW);
+        graph.add(commit(previous), commit(writer), Type.WW);
       }
       previous = writer;
     }
@@ -192,7 +191,8 @@ final class ListAppendChecker {
       return;
     }
     long invoked = history.get(id).invoked();
-    if (lengths(key).tailMap(length, false).values().stream().anyMatch(time -> time < invoked)) {
+    if (history.get(id).kind() != Kind.STALE
+        && lengths(key).tailMap(length, false).values().stream().anyMatch(time -> time < invoked)) {
       report("stale read", id, key);
       return;
     }
@@ -231,7 +231,7 @@ final class ListAppendChecker {
         graph.add(commit(id), completion(id), Type.REALTIME);
       }
       Map.Entry<Long, Integer> earlier = completedAt.lowerEntry(transaction.invoked());
-      if (earlier != null && transaction.kind() != Kind.POINT_READ) {
+      if (earlier != null && transaction.kind() == Kind.PESSIMISTIC) {
         graph.add(completion(earlier.getValue()), snapshot(id), Type.REALTIME);
       }
       completedAt.put(transaction.completed(), id);

@@ -42,7 +42,7 @@ class ListAppendCheckerTest {
           G-single               | x+1 y+1; x=1 y=                         | x=1 y=1
           G-single               | x+1 y+1; FAILED x=1 y=                  | x=1 y=1
           G-single               | UNKNOWN x+1 y+1; x=1 y=                 | x=1 y=1
-          G-single               | x+1; OPTIMISTIC x= x+2                  | x=12
+          G-single               | x+1 y+1; STALE x=1 y=                   | x=1 y=1
           G-single               | x+1; x! x+2                             | x=12
           G-single               | x+1 y+1; x+2; x=12 y=                   | x=12 y=1
           G-single-realtime      | @1 x+1; @2 y+1; x= y=1                  | x=1 y=1
@@ -71,7 +71,8 @@ class ListAppendCheckerTest {
       delimiter = '|',
       textBlock =
           """
-          write skew                     | OPTIMISTIC x= y+1; OPTIMISTIC y= x+1  | x=1 y=1
+          write skew                     | x= y+1; y= x+1                        | x=1 y=1
+          stale snapshot                 | @1 x+1; @2 STALE x=                   | x=1
           append to a newer version      | x+1 y+1; x= x+2 x=12 y=               | x=12 y=1
           locking read of a newer version| x+1; x= x!1 x=                        | x=1
           lock lost before a failure     | x+1 y+1; FAILED x! y!1                | x=1 y=1

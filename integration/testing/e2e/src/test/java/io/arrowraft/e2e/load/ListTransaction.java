@@ -16,10 +16,10 @@ record ListTransaction(Kind kind, long invoked, long completed, Outcome outcome,
 
   /** Determines the guarantees of a transaction. */
   enum Kind {
-    /** Reads from one snapshot, and fails if a list that it appends to has changed since then. */
-    OPTIMISTIC,
     /** Reads from one snapshot, but its appends and locking reads use the latest version. */
     PESSIMISTIC,
+    /** Reads from one snapshot, which may precede commits that were already acknowledged. */
+    STALE,
     /** A single read without a timestamp. It is linearizable for its list, but has no snapshot. */
     POINT_READ
   }
