@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,12 @@ final class Route {
   private static final Logger LOG = LoggerFactory.getLogger(Route.class);
 
   private static final Duration TICK = Duration.ofMillis(200);
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The timeout of a probe of an alternative path, which is not worth using if it is slow. */
+  private static final Duration ALTERNATIVE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Longer than a request's timeout, so that a slow node that can serve requests receives them. */
+  private static final Duration CURRENT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Silent ticks after which other paths are probed. */
   private static final int DETOUR_TICKS = 3;
@@ -87,7 +93,8 @@ final class Route {
   /**
    * A call or stream that its caller resends.
    *
-   * @param endless whether it is a stream that stays open while no response is expected
+   * @param endless whether it is a stream that stays open while no response is expected. It is
+   *     aborted only when the route changes
    */
   private record Abortable(Consumer<RpcException> abort, boolean endless) {}
 
@@ -177,7 +184,7 @@ final class Route {
     // paused, it would have done so.
     if (detour != null) {
       change(detour);
-      abort(false, "its route has stopped responding");
+      abort(call -> true, "its route has stopped responding");
       return;
     }
     Path silent = path;
@@ -201,7 +208,8 @@ final class Route {
     if (silentTicks >= UNRESPONSIVE_TICKS
         && (!unresponsive || silentTicks % UNRESPONSIVE_TICKS == 0)) {
       unresponsive = true;
-      abort(false, "the node does not respond on any route");
+      // An endless stream has no better route, and reopening it adds load to a slow node.
+      abort(call -> !call.endless(), "the node does not respond on any route");
     }
   }
 
@@ -230,7 +238,7 @@ final class Route {
               directSuccesses = success ? directSuccesses + 1 : 0;
               if (directSuccesses >= REPAIR_PROBES && !path.isDirect()) {
                 change(direct);
-                abort(true, "the direct route is available again");
+                abort(Abortable::endless, "the direct route is available again");
               }
             });
   }
@@ -238,10 +246,11 @@ final class Route {
   /** Completes on the event loop with whether the node has responded on a path. */
   private CompletableFuture<Boolean> probe(Path probed) {
     RpcClient transport = shared.transport();
+    Duration timeout = probed.isCurrent() ? CURRENT_TIMEOUT : ALTERNATIVE_TIMEOUT;
     return Async.on(
         shared.loop(),
         (probed.isDirect() ? transport : transport.withHeaders(probed::headers))
-            .call(probed.hop, Forwarder.PROBE, ProbeRequest.getDefaultInstance(), PROBE_TIMEOUT)
+            .call(probed.hop, Forwarder.PROBE, ProbeRequest.getDefaultInstance(), timeout)
             .handle(
                 (response, failure) -> {
                   boolean success = failure == null || (probed.isDirect() && isRejection(failure));
@@ -269,12 +278,12 @@ final class Route {
         .log(next.isDirect() ? "Using the direct route again" : "Forwarding calls to a node");
   }
 
-  private void abort(boolean onlyEndless, String reason) {
+  private void abort(Predicate<Abortable> which, String reason) {
     RpcException failure =
         new RpcException(
             RpcStatus.UNAVAILABLE, "the call to " + address + " was aborted because " + reason);
     for (Abortable call : List.copyOf(abortable.values())) {
-      if (call.endless() || !onlyEndless) {
+      if (which.test(call)) {
         call.abort().accept(failure);
       }
     }
