@@ -25,9 +25,11 @@ public final class OneStoreCluster implements AutoCloseable {
   private final AtomicReference<Throwable> fault = new AtomicReference<>();
 
   private final PdProcess pd;
-  private final StoreProcess store;
+  private final Path directory;
+  private StoreProcess store;
 
   public OneStoreCluster(Path directory) {
+    this.directory = directory;
     pd =
         PdProcess.start(
             directory.resolve("pd"),
@@ -35,6 +37,11 @@ public final class OneStoreCluster implements AutoCloseable {
             (component, cause) -> fault.compareAndSet(null, cause),
             ProcessMeters.prometheus());
 
+    startStore();
+  }
+
+  /** Starts the store, also after {@link #stopStore}. */
+  public void startStore() {
     store =
         startStore(directory, pd.address(), (component, cause) -> fault.compareAndSet(null, cause));
   }

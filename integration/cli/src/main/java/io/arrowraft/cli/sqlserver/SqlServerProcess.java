@@ -1,8 +1,12 @@
 package io.arrowraft.cli.sqlserver;
 
+import io.arrowraft.client.error.OutcomeUnknownException;
+import io.arrowraft.client.error.OverloadedException;
+import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.config.ConfigJson;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.config.TlsSettings;
+import io.arrowraft.pd.client.PdException;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.rpc.grpc.HttpServers;
 import io.arrowraft.rpc.grpc.NodeGauges;
@@ -11,6 +15,7 @@ import io.arrowraft.rpc.http.HttpResult;
 import io.arrowraft.rpc.http.HttpRoutes;
 import io.arrowraft.rpc.http.Telemetry;
 import io.arrowraft.runtime.Deadline;
+import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.SharedDefaults;
 import io.arrowraft.runtime.rpc.RpcServer;
 import io.arrowraft.runtime.security.SecurityOptions;
@@ -27,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +41,13 @@ public final class SqlServerProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlServerProcess.class);
   private static final Duration PROBE_INTERVAL_MAX = Duration.ofMinutes(1);
 
+  /** After a power failure, an SQL server may be up long before the stores have recovered. */
+  private static final Duration CLUSTER_TIMEOUT = Duration.ofMinutes(2);
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
   private enum Phase {
+    WAITING,
     STARTING,
     SERVING,
     STOPPING
@@ -70,7 +82,7 @@ public final class SqlServerProcess implements AutoCloseable {
 
   private void open(Telemetry telemetry) {
     openStatus(telemetry);
-    engine = opened.add(SqlEngine.start(settings, telemetry.meters()));
+    engine = opened.add(startEngine(telemetry));
     engine.warmUp();
     mysql = opened.add(MysqlServer.start(engine));
     flight = opened.add(FlightSqlServer.start(engine));
@@ -82,6 +94,35 @@ public final class SqlServerProcess implements AutoCloseable {
     engine.register(
         reachableHost() + ":" + mysql.port(),
         () -> phase == Phase.SERVING && engine.accounts().clusterProblem().isEmpty());
+  }
+
+  private SqlEngine startEngine(Telemetry telemetry) {
+    Deadline deadline = Deadline.after(CLUSTER_TIMEOUT, SystemTime.INSTANCE);
+    while (true) {
+      try {
+        SqlEngine started = SqlEngine.start(settings, telemetry.meters());
+        phase = Phase.STARTING;
+        return started;
+      } catch (RuntimeException failure) {
+        if (!isUnavailable(failure) || deadline.isExpired(SystemTime.INSTANCE)) {
+          throw failure;
+        }
+        phase = Phase.WAITING;
+        LOG.atWarn()
+            .addKeyValue("remaining", Durations.format(deadline.remaining(SystemTime.INSTANCE)))
+            .addKeyValue("reason", failure.getMessage())
+            .log("Waiting for the cluster to become available");
+        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      }
+    }
+  }
+
+  private static boolean isUnavailable(Throwable failure) {
+    return failure instanceof RoutingException
+        || failure instanceof OverloadedException
+        || failure instanceof OutcomeUnknownException
+        || (failure instanceof PdException placement && placement.retryable())
+        || (failure.getCause() != null && isUnavailable(failure.getCause()));
   }
 
   private void openStatus(Telemetry telemetry) {
@@ -140,6 +181,7 @@ public final class SqlServerProcess implements AutoCloseable {
   private Optional<String> unreadyReason() {
     watchedUntil = Deadline.after(PROBE_INTERVAL_MAX, SystemTime.INSTANCE);
     return switch (phase) {
+      case WAITING -> Optional.of("The server is waiting for the cluster.");
       case STARTING -> Optional.of("The server is starting.");
       case SERVING -> engine.accounts().clusterProblem();
       case STOPPING -> Optional.of("The server is shutting down.");

@@ -10,6 +10,7 @@ import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.testing.SqlFixture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -92,8 +93,43 @@ class ReadinessIT {
     }
   }
 
+  @Test
+  @Tag("nightly")
+  void waitsForStoreIfFirstReadOfCatalogTimesOut(@TempDir Path directory) throws Exception {
+    int port;
+    try (ServerSocket free = new ServerSocket(0)) {
+      port = free.getLocalPort();
+    }
+    try (OneStoreCluster cluster = new OneStoreCluster(directory)) {
+      cluster.stopStore();
+      Configuration settings =
+          SETTINGS
+              .with(SqlSettings.PD_ENDPOINTS, List.of(cluster.pdAddress()))
+              .with(SqlSettings.STATUS_PORT, port);
+      FutureTask<SqlServerProcess> starting =
+          new FutureTask<>(() -> SqlServerProcess.start(settings, ProcessMeters.prometheus()));
+      new Thread(starting).start();
+      await("the first timeout", () -> starting.isDone() || isWaitingForCluster(port));
+
+      cluster.startStore();
+
+      try (SqlServerProcess server = starting.get()) {
+        assertThat(get(server.statusAddress(), "/ready")).startsWith("HTTP/1.1 200");
+      }
+    }
+  }
+
+  private static boolean isWaitingForCluster(int port) {
+    try {
+      return get("127.0.0.1:" + port, "/ready").contains("waiting for the cluster");
+    } catch (UncheckedIOException notListening) {
+      return false;
+    }
+  }
+
   private static String get(String address, String path) {
     try (Socket socket = new Socket("127.0.0.1", Integer.parseInt(address.split(":", -1)[1]))) {
+      socket.setSoTimeout(20_000);
       // HAProxy's default request has no Host header.
       socket
           .getOutputStream()
