@@ -52,7 +52,7 @@ final class MysqlConnection {
   MysqlConnection(ServerResources server, ClientSocket socket) {
     this.server = server;
     this.socket = socket;
-    this.memory = new ConnectionMemory(server.freeMemory());
+    this.memory = new ConnectionMemory(server.memory());
     this.in = socket.reader(memory);
     this.out = socket.writer();
     this.handshake = new Handshake(server, socket, in, out);
@@ -98,6 +98,7 @@ final class MysqlConnection {
 
   private void logIn(Login request) throws IOException {
     SqlUser user = handshake.authenticate(request);
+    memory.setUser(user.name());
     InetSocketAddress client = socket.address();
     String address = client.getAddress().getHostAddress() + ":" + client.getPort();
     SqlSession session = server.engine().open(id, user, Dialect.MYSQL, address, socket::close);

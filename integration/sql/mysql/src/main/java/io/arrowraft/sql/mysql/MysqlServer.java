@@ -6,6 +6,7 @@ import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.binlog.BinlogWriter;
 import io.arrowraft.sql.mysql.wire.ClientSocket;
+import io.arrowraft.sql.mysql.wire.PacketMemoryPool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -21,7 +22,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -75,7 +75,7 @@ public final class MysqlServer implements AutoCloseable {
             engine,
             certificate(settings),
             PasswordKey.OF_PROCESS,
-            new AtomicLong(settings.get(SqlSettings.PACKET_MEMORY_MAX)),
+            new PacketMemoryPool(settings.get(SqlSettings.PACKET_MEMORY_MAX)),
             () -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started),
             new LongAdder());
     MysqlServer server;
@@ -142,7 +142,7 @@ public final class MysqlServer implements AutoCloseable {
 
   /** Returns the bytes that connections have reserved. */
   long reservedBytes() {
-    return resources.settings().get(SqlSettings.PACKET_MEMORY_MAX) - resources.freeMemory().get();
+    return resources.memory().reservedBytes();
   }
 
   private void acceptAll() {

@@ -6,6 +6,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ConnectionMemory;
+import io.arrowraft.sql.mysql.wire.PacketMemoryPool;
 import io.arrowraft.sql.mysql.wire.PacketReader;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
@@ -18,7 +19,6 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,10 +63,10 @@ class ProtocolFuzzIT {
   }
 
   private static void decode(PacketGenerator generator) throws IOException {
-    AtomicLong free = new AtomicLong(POOL_BYTES);
+    PacketMemoryPool pool = new PacketMemoryPool(POOL_BYTES);
     ClientCharset charset = generator.oneIn(4) ? ClientCharset.LATIN1 : ClientCharset.UTF8;
     StatementArguments arguments =
-        new StatementArguments(PacketGenerator.PLACEHOLDERS, new ConnectionMemory(free), 30_000);
+        new StatementArguments(PacketGenerator.PLACEHOLDERS, new ConnectionMemory(pool), 30_000);
     feed(generator, generator.login("db"), in -> Login.ofHandshake(in.int4(), in).changeUser(in));
     feed(generator, generator.command(), in -> SqlText.split(charset.decodeStatement(in.rest())));
     if (generator.oneIn(4)) {
@@ -76,23 +76,23 @@ class ProtocolFuzzIT {
       feed(generator, generator.arguments(), in -> arguments.read(in, charset));
       arguments.clearLongData();
     }
-    assertThat(free.get()).isEqualTo(POOL_BYTES);
+    assertThat(pool.reservedBytes()).isZero();
   }
 
   private static void feed(PacketGenerator generator, byte[] valid, Consumer<Payload> decoder)
       throws IOException {
     byte[] frame = generator.frame(0, generator.corrupt(valid));
-    AtomicLong free = new AtomicLong(POOL_BYTES);
+    PacketMemoryPool pool = new PacketMemoryPool(POOL_BYTES);
     try {
       decoder.accept(
-          new PacketReader(new ByteArrayInputStream(frame)::read, new ConnectionMemory(free))
+          new PacketReader(new ByteArrayInputStream(frame)::read, new ConnectionMemory(pool))
               .read(0, Integer.MAX_VALUE));
     } catch (SqlException rejected) {
       assertThat(rejected.error()).isNotIn(SqlError.INTERNAL, SqlError.MEMORY_LIMIT);
     } catch (EOFException truncated) {
       // The header declared more bytes than the packet has.
     }
-    assertThat(POOL_BYTES - free.get()).isLessThanOrEqualTo(2L * frame.length);
+    assertThat(pool.reservedBytes()).isLessThanOrEqualTo(2L * frame.length);
   }
 
   private static void fuzzServer(long firstSeed, int runs) throws Exception {

@@ -198,6 +198,29 @@ class ProtocolIT {
     }
   }
 
+  @Test
+  void oneUserCannotReserveAllPacketMemory() throws IOException {
+    String statement = "SELECT '" + "x".repeat(15_000) + "'";
+    List<RawClient> greedy = new ArrayList<>();
+    try (RawClient root = connect()) {
+      assertThat(root.query("CREATE USER greedy")).containsExactly("OK 2");
+      RawClient client;
+      do {
+        client = new RawClient(server.port());
+        greedy.add(client);
+        client.send(
+            1, RawClient.login(0, 255, "greedy", new byte[0], "", Sha2Authentication.PLUGIN));
+        assertThat(client.receiveSummary()).startsWith("OK");
+      } while (client.call(command(STMT_PREPARE).ascii(statement)).startsWith("OK"));
+
+      assertThat(root.call(command(STMT_PREPARE).ascii(statement))).startsWith("OK");
+    } finally {
+      for (RawClient client : greedy) {
+        client.close();
+      }
+    }
+  }
+
   private static void openCursor(RawClient client, int statement) throws IOException {
     client.send(execute(statement, 1));
     assertThat(client.receive().int1()).isOne();

@@ -1,34 +1,35 @@
 package io.arrowraft.sql.mysql.wire;
 
 import io.arrowraft.sql.error.SqlError;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The memory that one connection has reserved from the pool that all connections share. */
 public final class ConnectionMemory implements AutoCloseable {
-  private final AtomicLong available;
+  private final PacketMemoryPool pool;
+  private String user = "";
   private long reserved;
 
-  /**
-   * @param available the free bytes of the shared pool
-   */
-  public ConnectionMemory(AtomicLong available) {
-    this.available = available;
+  public ConnectionMemory(PacketMemoryPool pool) {
+    this.pool = pool;
+  }
+
+  /** Charges the current and all later reservations to a user. */
+  public void setUser(String name) {
+    pool.add(name, reserved);
+    pool.add(user, -reserved);
+    user = name;
   }
 
   /** Reserves memory, or fails with {@link SqlError#MEMORY_LIMIT}. */
   public void reserve(long bytes) {
-    if (available.getAndUpdate(free -> free >= bytes ? free - bytes : free) < bytes) {
-      throw SqlError.MEMORY_LIMIT.exception(
-          "The server cannot reserve %d more bytes for requests, prepared statements and cursors."
-              + " Retry later, or raise the setting mysql.max-packet-memory.",
-          bytes);
-    }
+    pool.reserve(user, bytes);
     reserved += bytes;
   }
 
   public void release(long bytes) {
-    reserved -= bytes;
-    available.addAndGet(bytes);
+    if (bytes != 0) {
+      reserved -= bytes;
+      pool.add(user, -bytes);
+    }
   }
 
   /** Releases all reservations. */

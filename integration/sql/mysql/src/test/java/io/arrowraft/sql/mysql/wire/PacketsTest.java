@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,10 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PacketsTest {
   private static final long POOL_BYTES = 1L << 30;
 
-  private final AtomicLong free = new AtomicLong(POOL_BYTES);
+  private final PacketMemoryPool pool = new PacketMemoryPool(POOL_BYTES);
 
   private PacketReader reader(byte[] bytes) {
-    return new PacketReader(new ByteArrayInputStream(bytes)::read, new ConnectionMemory(free));
+    return new PacketReader(new ByteArrayInputStream(bytes)::read, new ConnectionMemory(pool));
   }
 
   @ParameterizedTest
@@ -45,14 +44,14 @@ class PacketsTest {
     assertThat(in.read(254, 1).rest()).containsExactly(1);
     assertThat(Arrays.mismatch(in.read(in.nextSequence(), length).rest(), payload)).isEqualTo(-1);
     assertThat(in.read(in.nextSequence(), 1).rest()).containsExactly(2);
-    assertThat(free.get()).isEqualTo(POOL_BYTES);
+    assertThat(pool.reservedBytes()).isZero();
   }
 
   @Test
   void allocatesOnlyForBytesThatHaveArrived() {
     byte[] truncated = Arrays.copyOf(new byte[] {-1, -1, -1, 0}, 40_000);
     assertThrows(EOFException.class, () -> reader(truncated).read(0, Integer.MAX_VALUE));
-    assertThat(POOL_BYTES - free.get()).isLessThan(2L * truncated.length);
+    assertThat(pool.reservedBytes()).isLessThan(2L * truncated.length);
   }
 
   @Test
