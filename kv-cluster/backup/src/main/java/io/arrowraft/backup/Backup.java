@@ -116,6 +116,11 @@ public final class Backup {
         checkpoint.isPresent() && resume(checkpoint.get(), before)
             ? checkpoint.get()
             : begin(before);
+    if (options.hold().compareTo(BackupSafePoints.WHILE_RUNNING) > 0) {
+      // If a quota rejects the hold, fail now instead of after copying the data.
+      BackupSafePoints.require(client, BackupSafePoints.running(client, started), options.hold());
+      protect(started);
+    }
     Manifest done =
         new BackupWriter(runner, started, options.fileBytes(), job)
             .write(before.filter(base -> base.timestamp() == started.base()));

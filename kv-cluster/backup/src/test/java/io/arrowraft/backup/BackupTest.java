@@ -379,6 +379,19 @@ class BackupTest extends BackupRestoreFixture {
   }
 
   @Test
+  void rejectsHoldAboveQuotaBeforeCopying() {
+    source.numbers("overheld.numbers", 10);
+    RecordingBackupListener recorder = new RecordingBackupListener();
+
+    assertThatThrownBy(() -> backup(SMALL_FILES.withHold(Duration.ofDays(60)), recorder))
+        .hasMessageContaining("quota.max-service-safe-point-ttl");
+
+    assertThat(recorder.steps).isEmpty();
+    // Releases the service safe point of the interrupted backup.
+    backup();
+  }
+
+  @Test
   void movesServiceSafePointToEachNewBackup() {
     BackupOptions holding = SMALL_FILES.withHold(Duration.ofHours(1));
     TableHandle table = source.numbers("held.numbers", 10);
