@@ -23,21 +23,17 @@ import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Follows the statements of a SQL user through the stores and the dashboard to {@code ctl}. */
 class ActivityCommandsIT {
@@ -45,8 +41,6 @@ class ActivityCommandsIT {
   private static SqlEngine engine;
 
   private final TestSession session = open();
-
-  private record CommandResult(int code, String out, String err) {}
 
   @BeforeAll
   static void start(@TempDir Path directory) {
@@ -107,7 +101,7 @@ class ActivityCommandsIT {
     String id = line.substring(0, 16);
     assertThat(ctl("query", "list", "--query", id).out())
         .contains("Scan shop.files", "note > 'secret'");
-    CommandResult cancelled = ctl("query", "cancel", id);
+    Commands.Result cancelled = ctl("query", "cancel", id);
 
     assertThat(cancelled.code()).as(cancelled.err()).isZero();
     assertThat(cancelled.out()).contains("stopped 1 running task");
@@ -122,7 +116,7 @@ class ActivityCommandsIT {
 
   @Test
   void cancellingAnUnknownQueryFails() {
-    CommandResult unknown = ctl("query", "cancel", "00000000000000ff");
+    Commands.Result unknown = ctl("query", "cancel", "00000000000000ff");
     assertThat(unknown.code()).isOne();
     assertThat(unknown.out()).contains("No store lists query");
     assertThat(ctl("query", "cancel", "7").err()).contains("is not a query id");
@@ -165,7 +159,7 @@ class ActivityCommandsIT {
   /** Repeats a command, because the dashboard's catalog and the placement driver's regions lag. */
   private static String awaitOutput(String expected, String... arguments) {
     long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    CommandResult result = ctl(arguments);
+    Commands.Result result = ctl(arguments);
     for (; !result.out().contains(expected); result = ctl(arguments)) {
       assertThat(System.nanoTime() - deadline)
           .as("waiting for %s in %s", expected, result)
@@ -175,15 +169,7 @@ class ActivityCommandsIT {
     return result.out();
   }
 
-  private static CommandResult ctl(String... arguments) {
-    String[] all =
-        Stream.concat(Stream.of("ctl", "--pd=" + cluster.pdAddress()), Stream.of(arguments))
-            .toArray(String[]::new);
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    CommandLine command = ArrowraftCommand.commandLine(all);
-    int code =
-        command.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true)).execute(all);
-    return new CommandResult(code, out.toString(), err.toString());
+  private static Commands.Result ctl(String... arguments) {
+    return Commands.ctl(cluster.pdAddress(), arguments);
   }
 }

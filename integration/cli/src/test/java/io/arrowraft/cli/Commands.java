@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
 /** Runs {@code arrowraft} commands in the test's process. */
 public final class Commands {
+  record Result(int code, String out, String err) {}
+
   private Commands() {}
 
   /**
@@ -20,6 +24,19 @@ public final class Commands {
     int code = ArrowraftCommand.commandLine(arguments).setOut(both).setErr(both).execute(arguments);
     assertThat(code).as("%s", output).isEqualTo(expectedCode);
     return output.toString();
+  }
+
+  /** Runs {@code ctl} against a cluster. */
+  static Result ctl(String pdAddress, String... arguments) {
+    String[] all =
+        Stream.concat(Stream.of("ctl", "--pd=" + pdAddress), Stream.of(arguments))
+            .toArray(String[]::new);
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    CommandLine command = ArrowraftCommand.commandLine(all);
+    int code =
+        command.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true)).execute(all);
+    return new Result(code, out.toString(), err.toString());
   }
 
   /** Parses the arguments without running the command, and throws if they are invalid. */

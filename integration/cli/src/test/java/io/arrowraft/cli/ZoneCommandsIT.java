@@ -13,8 +13,6 @@ import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,21 +22,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Follows a table's primary zone through schema changes, with {@code ctl} and real stores. */
 @Tag("nightly")
 class ZoneCommandsIT {
   private static EmbeddedCluster cluster;
   private static SqlEngine engine;
-
-  private record CommandResult(int code, String out, String err) {}
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
@@ -120,7 +114,7 @@ class ZoneCommandsIT {
   @Test
   void reportsTheLossOfThePlacementDriverAndTheLatencyBetweenStores() throws Exception {
     await("(?s).*\\nb .*all SQL servers.*", "zone");
-    CommandResult failure = ctl("zone", "failure", "b");
+    Commands.Result failure = ctl("zone", "failure", "b");
     assertThat(failure.code()).isOne();
     assertThat(failure.err())
         .contains(
@@ -146,7 +140,7 @@ class ZoneCommandsIT {
 
   private static void await(String pattern, String... arguments) {
     long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    for (CommandResult result = ctl(arguments);
+    for (Commands.Result result = ctl(arguments);
         !result.out().matches(pattern);
         result = ctl(arguments)) {
       assertThat(System.nanoTime() - deadline)
@@ -156,15 +150,7 @@ class ZoneCommandsIT {
     }
   }
 
-  private static CommandResult ctl(String... arguments) {
-    String[] all =
-        Stream.concat(Stream.of("ctl", "--pd=" + cluster.pdAddress()), Stream.of(arguments))
-            .toArray(String[]::new);
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    CommandLine command = ArrowraftCommand.commandLine(all);
-    int code =
-        command.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true)).execute(all);
-    return new CommandResult(code, out.toString(), err.toString());
+  private static Commands.Result ctl(String... arguments) {
+    return Commands.ctl(cluster.pdAddress(), arguments);
   }
 }

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The pages SQL servers, Statements, and Sessions and locks. */
@@ -123,7 +122,7 @@ public final class SqlPages {
     SqlReportRequest request =
         SqlReportRequest.newBuilder().setStatements(period).setSessions(locks).build();
     return sources.fromCatalog(
-        client -> new ActivityCollector(client, TIMEOUT).collect(request, locks, Optional.empty()));
+        client -> new ActivityCollector(client, TIMEOUT).collect(request, locks));
   }
 
   public List<PageRoute> pages() {

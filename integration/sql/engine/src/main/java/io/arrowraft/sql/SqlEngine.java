@@ -167,8 +167,7 @@ public final class SqlEngine implements AutoCloseable {
   public void register(String address, BooleanSupplier ready) {
     sessions
         .activity()
-        .register(
-            address, context.settings().get(SqlSettings.LABELS).getOrDefault("zone", ""), ready);
+        .register(address, ZoneLabel.of(context.settings().get(SqlSettings.LABELS)), ready);
   }
 
   SessionRegistry sessions() {

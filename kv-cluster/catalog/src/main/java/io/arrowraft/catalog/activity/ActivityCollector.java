@@ -10,6 +10,7 @@ import io.arrowraft.proto.pd.SqlCollectRequest;
 import io.arrowraft.proto.pd.SqlCollectResponse;
 import io.arrowraft.proto.pd.SqlReport;
 import io.arrowraft.proto.pd.SqlReportRequest;
+import io.arrowraft.proto.pd.SqlServerInfo;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
@@ -20,9 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** One collection of the reports of the SQL servers and, optionally, of the stores' lock waits. */
 public final class ActivityCollector {
@@ -47,24 +48,34 @@ public final class ActivityCollector {
     this.timeout = timeout;
   }
 
+  /** Collects once. */
+  public CompletableFuture<ClusterActivity> collect(SqlReportRequest request, boolean withLocks) {
+    return send(request, withLocks, 0).thenApply(all -> result());
+  }
+
   /**
-   * Collects once.
-   *
-   * @param own the report of the calling SQL server, which does not depend on the cluster
+   * Collects once, for an SQL server. Its own report does not depend on the cluster, and is built
+   * while the other requests are in flight.
    */
   public CompletableFuture<ClusterActivity> collect(
-      SqlReportRequest request, boolean withLocks, Optional<ServerReport> own) {
+      SqlReportRequest request, boolean withLocks, SqlServerInfo self, Supplier<SqlReport> own) {
+    CompletableFuture<?> others = send(request, withLocks, self.getId());
+    add(new ServerReport(self, own.get()));
+    return others.thenApply(all -> result());
+  }
+
+  private CompletableFuture<?> send(SqlReportRequest request, boolean withLocks, long except) {
     SqlCollectRequest.Builder relayed =
-        SqlCollectRequest.newBuilder().setRequest(request).setTimeoutMs(timeout.toMillis());
-    own.ifPresent(this::add);
-    own.ifPresent(report -> relayed.setExceptServer(report.server().getId()));
+        SqlCollectRequest.newBuilder()
+            .setRequest(request)
+            .setTimeoutMs(timeout.toMillis())
+            .setExceptServer(except);
     CompletableFuture<?> ofServers =
         receive(
             "The list of SQL servers",
             client.placement().collectSqlReports(relayed.build()),
             this::addAll);
-    return (withLocks ? CompletableFuture.allOf(ofServers, collectLocks()) : ofServers)
-        .thenApply(all -> result());
+    return withLocks ? CompletableFuture.allOf(ofServers, collectLocks()) : ofServers;
   }
 
   private CompletableFuture<Void> collectLocks() {

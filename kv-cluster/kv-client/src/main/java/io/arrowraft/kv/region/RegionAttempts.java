@@ -71,7 +71,7 @@ final class RegionAttempts<Q, R> {
 
   /** A follower that has not closed the timestamp of a stale read rejects it without waiting. */
   private boolean isStale() {
-    return request.anyReplica() && backoff.trace().isStale();
+    return request.anyReplica() && backoff.isStale();
   }
 
   /** Falls back to the leader after a replica read has failed for any reason. */

@@ -1,10 +1,12 @@
 package io.arrowraft.kv.region;
 
 import io.arrowraft.kv.retry.OperationTrace;
+import io.arrowraft.runtime.LogLineRateLimiter;
 import io.arrowraft.runtime.TimeSource;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,13 +21,12 @@ final class SlowOperations {
   private final Duration threshold;
   private final TimeSource time;
   private final Counter slow;
-  private long secondBegunNanos;
-  private int linesInSecond;
-  private long suppressed;
+  private final LogLineRateLimiter lines;
 
   SlowOperations(Duration threshold, TimeSource time, MeterRegistry meters) {
     this.threshold = threshold;
     this.time = time;
+    this.lines = new LogLineRateLimiter(LINES_PER_SECOND_MAX, time);
     this.slow =
         Counter.builder("arrowraft_client_slow_operations_total")
             .description("Number of operations that exceeded the slow-log threshold")
@@ -43,8 +44,8 @@ final class SlowOperations {
       return;
     }
     slow.increment();
-    if (!mayWrite()) {
-      suppressed++;
+    Optional<Long> suppressed = lines.take();
+    if (suppressed.isEmpty()) {
       return;
     }
     LOG.atWarn()
@@ -54,18 +55,7 @@ final class SlowOperations {
         .addKeyValue("slowest", trace.slowest())
         .addKeyValue("waits", trace.waits())
         .addKeyValue("waited_ms", trace.waited().toMillis())
-        .addKeyValue("left_out", suppressed)
+        .addKeyValue("left_out", suppressed.get())
         .log("Slow operation");
-    suppressed = 0;
-  }
-
-  private boolean mayWrite() {
-    long now = time.nanos();
-    if (now - secondBegunNanos >= 1_000_000_000L) {
-      secondBegunNanos = now;
-      linesInSecond = 0;
-    }
-    linesInSecond++;
-    return linesInSecond <= LINES_PER_SECOND_MAX;
   }
 }

@@ -27,6 +27,7 @@ public final class Backoff {
   private final Cancellation cancellation;
   private String lostRequest;
   private boolean throttled;
+  private boolean stale;
 
   /** The lock that caused the latest backoff; null if that had another cause. */
   private String awaitedLock;
@@ -51,6 +52,7 @@ public final class Backoff {
     Backoff branch = new Backoff(retries, budget, trace, cancellation);
     branch.lostRequest = lostRequest;
     branch.throttled = throttled;
+    branch.stale = stale;
     return branch;
   }
 
@@ -112,10 +114,14 @@ public final class Backoff {
     return this;
   }
 
-  /** Sets whether the operation's reads are stale reads, and returns this backoff. */
+  /** Sets whether the reads of this backoff and its later branches are stale, and returns it. */
   public Backoff stale(boolean stale) {
-    trace.setStale(stale);
+    this.stale = stale;
     return this;
+  }
+
+  public boolean isStale() {
+    return stale;
   }
 
   /** Returns the trace of the operation so far, across all its branches. */

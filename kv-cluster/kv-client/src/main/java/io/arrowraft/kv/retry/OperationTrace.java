@@ -20,16 +20,6 @@ public final class OperationTrace {
   private long slowestRegion;
   private String slowestAddress;
   private String caller = "";
-  private boolean stale;
-
-  /** Returns whether the operation's reads are stale reads. */
-  public boolean isStale() {
-    return stale;
-  }
-
-  void setStale(boolean stale) {
-    this.stale = stale;
-  }
 
   /** Returns the caller that the operation's requests name, or "" for the client's own name. */
   public String caller() {

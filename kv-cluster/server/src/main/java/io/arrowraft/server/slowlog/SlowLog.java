@@ -7,6 +7,7 @@ import io.arrowraft.proto.activity.ListSlowRequestsResponse;
 import io.arrowraft.proto.activity.SlowRequest;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.runtime.Async;
+import io.arrowraft.runtime.LogLineRateLimiter;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;

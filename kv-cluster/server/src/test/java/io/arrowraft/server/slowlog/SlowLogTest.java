@@ -9,6 +9,7 @@ import io.arrowraft.proto.kvrpcpb.RawGetRequest;
 import io.arrowraft.proto.kvrpcpb.RawGetResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
+import io.arrowraft.runtime.LogLineRateLimiter;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcMethod;

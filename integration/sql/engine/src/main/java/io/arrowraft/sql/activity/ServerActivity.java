@@ -17,7 +17,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -41,7 +40,7 @@ public final class ServerActivity implements AutoCloseable {
 
   private final KvClient client;
   private final StatementStatistics statistics;
-  private final SlowQueryLog slowLog = new SlowQueryLog();
+  private final SlowQueryLog slowLog;
   private final Supplier<List<SessionSummary>> sessions;
   private final IntSupplier connections;
 
@@ -74,17 +73,17 @@ public final class ServerActivity implements AutoCloseable {
       IntSupplier connections) {
     this.client = client;
     this.statistics = new StatementStatistics(statementsMax);
+    this.slowLog = new SlowQueryLog(client.calls().environment().time());
     this.sessions = sessions;
     this.connections = connections;
   }
 
   /** Records a finished statement, logs it if it is slow, and returns its normalized text. */
   public String record(long session, StatementTrace trace, Duration elapsed, double slowSeconds) {
-    long now = System.currentTimeMillis();
     trace.micros = Math.max(1, elapsed.toNanos() / 1000);
-    String text = statistics.record(trace, now);
+    String text = statistics.record(trace, System.currentTimeMillis());
     if (trace.micros > slowSeconds * 1e6) {
-      slowLog.write(session, trace, text, now);
+      slowLog.write(session, trace, text);
     }
     return text;
   }
@@ -121,10 +120,7 @@ public final class ServerActivity implements AutoCloseable {
   /** Collects the activity of the whole cluster. It takes at most three times {@link #TIMEOUT}. */
   public CompletableFuture<ClusterActivity> collect(SqlReportRequest request, boolean withLocks) {
     return new ActivityCollector(client, TIMEOUT)
-        .collect(
-            request,
-            withLocks,
-            Optional.of(new ClusterActivity.ServerReport(info(), report(request))));
+        .collect(request, withLocks, info(), () -> report(request));
   }
 
   private SqlServerInfo info() {

@@ -1,6 +1,9 @@
 package io.arrowraft.sql.activity;
 
+import io.arrowraft.runtime.LogLineRateLimiter;
+import io.arrowraft.runtime.TimeSource;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,14 +14,15 @@ final class SlowQueryLog {
   private static final int LINES_PER_SECOND_MAX = 100;
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
-  // Guarded by this.
-  private long second;
-  private int lines;
-  private long omitted;
+  private final LogLineRateLimiter lines;
 
-  void write(long session, StatementTrace trace, String text, long nowMillis) {
-    long omittedBefore = admit(nowMillis / 1000);
-    if (omittedBefore < 0) {
+  SlowQueryLog(TimeSource time) {
+    this.lines = new LogLineRateLimiter(LINES_PER_SECOND_MAX, time);
+  }
+
+  void write(long session, StatementTrace trace, String text) {
+    Optional<Long> omitted = lines.take();
+    if (omitted.isEmpty()) {
       return;
     }
     LOG.atWarn()
@@ -34,23 +38,10 @@ final class SlowQueryLog {
         .addKeyValue("user", printable(trace.user))
         .addKeyValue("db", printable(trace.database))
         .addKeyValue("digest", HexFormat.of().toHexDigits(trace.digest.hash()))
-        .addKeyValue("omitted", omittedBefore)
+        .addKeyValue("omitted", omitted.get())
         .addKeyValue("plan", printable(trace.plan()))
         .addKeyValue("statement", printable(text))
         .log("Slow query");
-  }
-
-  /** Returns the number of lines omitted since the last one, or -1 to omit this one too. */
-  private synchronized long admit(long now) {
-    lines = now == second ? lines + 1 : 1;
-    second = now;
-    if (lines > LINES_PER_SECOND_MAX) {
-      omitted++;
-      return -1;
-    }
-    long before = omitted;
-    omitted = 0;
-    return before;
   }
 
   /** A name may contain a line break, with which a user could forge a line. */

@@ -140,7 +140,7 @@ final class DefinitionReports {
     MySqlCreateTable portable =
         catalog.isLogged(table.namespace())
             ? PortableTable.of(
-                table,
+                exact,
                 name ->
                     catalog.isLogged(name.namespace()) ? catalog.table(name).orElse(null) : null)
             : exact;

@@ -55,7 +55,11 @@ public final class PortableTable {
    * @param logged finds a table of a logged database, or returns null
    */
   public static MySqlCreateTable of(TableSchema table, Function<TableName, TableSchema> logged) {
-    MySqlCreateTable exact = MySqlCreateTable.of(table);
+    return of(MySqlCreateTable.of(table), logged);
+  }
+
+  static MySqlCreateTable of(MySqlCreateTable exact, Function<TableName, TableSchema> logged) {
+    TableSchema table = exact.table();
     return new MySqlCreateTable(
         table,
         table.columns().stream().map(column -> column(table, column, exact.keys())).toList(),

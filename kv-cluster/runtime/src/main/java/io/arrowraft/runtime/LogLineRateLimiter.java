@@ -1,11 +1,10 @@
-package io.arrowraft.server.slowlog;
+package io.arrowraft.runtime;
 
-import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
 
 /** Limits the number of log lines per second and counts the suppressed ones. Thread-safe. */
-final class LogLineRateLimiter {
+public final class LogLineRateLimiter {
   private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final int perSecond;
@@ -14,7 +13,7 @@ final class LogLineRateLimiter {
   private int taken;
   private long suppressed;
 
-  LogLineRateLimiter(int perSecond, TimeSource time) {
+  public LogLineRateLimiter(int perSecond, TimeSource time) {
     this.perSecond = perSecond;
     this.time = time;
     this.secondBegan = time.nanos();
@@ -24,7 +23,7 @@ final class LogLineRateLimiter {
    * Acquires a permit to log one line. Returns the number of lines suppressed since the last logged
    * line, or empty if this line must be suppressed.
    */
-  synchronized Optional<Long> take() {
+  public synchronized Optional<Long> take() {
     long now = time.nanos();
     if (now - secondBegan >= SECOND_NANOS) {
       secondBegan = now;
