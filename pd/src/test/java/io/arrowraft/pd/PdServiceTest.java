@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.config.SettingChange;
 import io.arrowraft.pd.settings.ClusterSettings;
+import io.arrowraft.pd.testing.FakeCall;
 import io.arrowraft.pd.testing.FakeStream;
 import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.metapb.StoreLabel;
+import io.arrowraft.proto.pd.SqlCollectRequest;
+import io.arrowraft.proto.pd.SqlPollRequest;
 import io.arrowraft.proto.pdpb.AllocIDRequest;
 import io.arrowraft.proto.pdpb.AllocIDResponse;
 import io.arrowraft.proto.pdpb.BootstrapRequest;
@@ -29,6 +32,7 @@ import io.arrowraft.proto.pdpb.TsoResponse;
 import io.arrowraft.proto.pdpb.UpdateServiceGCSafePointRequest;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
+import io.arrowraft.runtime.security.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +62,33 @@ class PdServiceTest {
         pd.call("AllocID", AllocIDRequest.getDefaultInstance());
     pd.loop.advance(Duration.ofMillis(1));
     assertRejected(call, RpcStatus.UNAVAILABLE, "not leader");
+  }
+
+  @Test
+  void onlyAdministratorsExchangeSqlReportsIfAStoreEnforcesGrants() {
+    pd.lead().bootstrap();
+    Map<String, Object> requests =
+        Map.of(
+            "CollectSqlReports", SqlCollectRequest.newBuilder().setHeader(pd.header()).build(),
+            "PollSqlRequest",
+                SqlPollRequest.newBuilder().setHeader(pd.header()).setStopped(true).build());
+    requests.forEach(
+        (method, request) -> pd.loop.await(pd.call(method, request, FakeCall.of(Role.CLIENT))));
+
+    pd.await(
+        "PutStore",
+        PutStoreRequest.newBuilder()
+            .setHeader(pd.header())
+            .setStore(PdHarness.store(2).toBuilder().setEnforcesGrants(true))
+            .build());
+
+    requests.forEach(
+        (method, request) -> {
+          CompletableFuture<?> denied = pd.call(method, request, FakeCall.of(Role.CLIENT));
+          pd.loop.advance(Duration.ofMillis(1));
+          assertRejected(denied, RpcStatus.PERMISSION_DENIED, "enforce grants");
+          pd.loop.await(pd.call(method, request, FakeCall.of(Role.ADMINISTRATOR)));
+        });
   }
 
   @Test

@@ -16,6 +16,8 @@ import io.arrowraft.proto.pd.JobReport;
 import io.arrowraft.proto.store.ChunkSummary;
 import io.arrowraft.proto.store.ListChunksResponse;
 import io.arrowraft.rpc.http.HttpResult;
+import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.Role;
 import io.arrowraft.runtime.security.RoleTable;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -176,6 +178,20 @@ class DashboardPagesTest {
           .contains("alert")
           .doesNotContain("<script>alert", "<img src=x", "\"'>");
     }
+  }
+
+  @Test
+  void onlyAdministratorsSeeStatementsAndSessionsIfAStoreEnforcesGrants() {
+    Caller client = new Caller("etl", Role.CLIENT, List.of());
+    assertThat(cluster.get("/dashboard/statements", client).status()).isEqualTo(200);
+
+    cluster.stores.set(2, FakePlacement.store(3, true, true));
+
+    for (String path : List.of("/dashboard/statements", "/dashboard/sessions?format=json")) {
+      assertThat(cluster.get(path, client).status()).as(path).isEqualTo(403);
+      assertThat(cluster.get(path).status()).as(path).isEqualTo(200);
+    }
+    assertThat(cluster.get("/dashboard/sql-servers", client).status()).isEqualTo(200);
   }
 
   @Test

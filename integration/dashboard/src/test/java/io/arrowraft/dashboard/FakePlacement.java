@@ -41,6 +41,7 @@ import io.arrowraft.runtime.rpc.RpcClient;
 import io.arrowraft.runtime.rpc.RpcMethod;
 import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStream;
+import io.arrowraft.runtime.security.Caller;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.runtime.threads.ThreadLoopFactory;
 import io.arrowraft.table.row.TableKeys;
@@ -81,10 +82,15 @@ public final class FakePlacement
   private HttpHandler server;
 
   public static ClusterStatus.StoreEntry store(long id, boolean connected) {
+    return store(id, connected, false);
+  }
+
+  public static ClusterStatus.StoreEntry store(long id, boolean connected, boolean enforcesGrants) {
     Store meta =
         Store.newBuilder()
             .setId(id)
             .setAddress("store" + id)
+            .setEnforcesGrants(enforcesGrants)
             .addLabels(
                 StoreLabel.newBuilder().setKey("zone").setValue("<img src=x onerror=alert(1)>"))
             .build();
@@ -149,7 +155,15 @@ public final class FakePlacement
   }
 
   public HttpResult get(String uri) {
-    return server.handle(HttpRequest.of("GET", uri, "")).toCompletableFuture().join();
+    return get(uri, Caller.UNCHECKED);
+  }
+
+  public HttpResult get(String uri, Caller caller) {
+    HttpRequest parsed = HttpRequest.of("GET", uri, "");
+    return server
+        .handle(new HttpRequest("GET", parsed.segments(), parsed.query(), "", caller))
+        .toCompletableFuture()
+        .join();
   }
 
   public JsonNode json(String path) throws IOException {

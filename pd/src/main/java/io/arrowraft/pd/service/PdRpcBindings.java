@@ -1,5 +1,6 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.pdpb.ErrorType;
 import io.arrowraft.proto.pdpb.RequestHeader;
 import io.arrowraft.proto.pdpb.ResponseHeader;
@@ -7,6 +8,7 @@ import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcService;
+import io.arrowraft.runtime.security.Role;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +46,22 @@ final class PdRpcBindings {
 
   EventLoop loop() {
     return loop;
+  }
+
+  /**
+   * Rejects a caller to which the stores apply grants.
+   *
+   * @param remedy a sentence for the error message
+   */
+  static void requireUnrestricted(
+      LeaderState leader, RpcCall call, MethodDescriptor<?, ?> method, String remedy) {
+    if (!call.caller().may(Role.ADMINISTRATOR)
+        && leader.state().stores().stream().anyMatch(StoreStatus::enforcesGrants)) {
+      throw call.deny(
+          method.getFullMethodName(),
+          "The stores enforce grants, so %s requires the role administrator. %s"
+              .formatted(method.getBareMethodName(), remedy));
+    }
   }
 
   /** Registers a method that is available even before the cluster is bootstrapped. */

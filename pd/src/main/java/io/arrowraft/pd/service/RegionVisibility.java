@@ -1,10 +1,10 @@
 package io.arrowraft.pd.service;
 
+import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.grants.GrantsGrpc;
 import io.arrowraft.proto.grants.HiddenRangesRequest;
 import io.arrowraft.proto.grants.HiddenRangesResponse;
 import io.arrowraft.proto.metapb.Store;
-import io.arrowraft.proto.metapb.StoreState;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.EventLoop;
@@ -45,10 +45,7 @@ final class RegionVisibility {
     List<Store> enforcing =
         call.caller().may(Role.ADMINISTRATOR)
             ? List.of()
-            : leader.state().stores().stream()
-                .filter(
-                    store -> store.getEnforcesGrants() && store.getState() != StoreState.Tombstone)
-                .toList();
+            : leader.state().stores().stream().filter(StoreStatus::enforcesGrants).toList();
     if (enforcing.isEmpty()) {
       return CompletableFuture.completedFuture(new VisibleRegions(leader.regions(), List.of()));
     }

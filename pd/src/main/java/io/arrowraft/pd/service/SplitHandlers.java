@@ -8,7 +8,6 @@ import io.arrowraft.pd.region.RegionInfo;
 import io.arrowraft.pd.region.ReportOutcome;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
-import io.arrowraft.proto.metapb.Store;
 import io.arrowraft.proto.pdpb.AskBatchSplitRequest;
 import io.arrowraft.proto.pdpb.AskBatchSplitResponse;
 import io.arrowraft.proto.pdpb.ErrorType;
@@ -25,7 +24,6 @@ import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.runtime.rpc.RpcCall;
 import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
-import io.arrowraft.runtime.security.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -207,13 +205,8 @@ final class SplitHandlers {
   private CompletionStage<SplitRegionsResponse> split(
       SplitRegionsRequest request, ResponseHeader ok, RpcCall call) {
     // The sizes of the new regions would let a client search for the keys of any table.
-    if (!call.caller().may(Role.ADMINISTRATOR)
-        && leader.state().stores().stream().anyMatch(Store::getEnforcesGrants)) {
-      throw call.deny(
-          PDGrpc.getSplitRegionsMethod().getFullMethodName(),
-          "The stores enforce grants, so SplitRegions requires the role administrator. Send"
-              + " SplitRegion to the store instead.");
-    }
+    PdRpcBindings.requireUnrestricted(
+        leader, call, PDGrpc.getSplitRegionsMethod(), "Send SplitRegion to the store instead.");
     List<ByteString> keys = request.getSplitKeysList();
     if (keys.isEmpty() || keys.stream().anyMatch(ByteString::isEmpty)) {
 

@@ -75,15 +75,24 @@ final class SqlServerRelay {
   }
 
   void bind(PdRpcBindings bindings) {
+    String remedy = "Give the SQL server the certificate of an administrator.";
     bindings.always(
         SqlServersGrpc.getPollSqlRequestMethod(),
         SqlPollRequest::getHeader,
-        (request, ok, call) ->
-            poll(request, call.caller().identity()).thenApply(next -> next.setHeader(ok).build()));
+        (request, ok, call) -> {
+          PdRpcBindings.requireUnrestricted(
+              bindings.leader(), call, SqlServersGrpc.getPollSqlRequestMethod(), remedy);
+          return poll(request, call.caller().identity())
+              .thenApply(next -> next.setHeader(ok).build());
+        });
     bindings.always(
         SqlServersGrpc.getCollectSqlReportsMethod(),
         SqlCollectRequest::getHeader,
-        (request, ok, call) -> collect(request).thenApply(all -> all.setHeader(ok).build()));
+        (request, ok, call) -> {
+          PdRpcBindings.requireUnrestricted(
+              bindings.leader(), call, SqlServersGrpc.getCollectSqlReportsMethod(), remedy);
+          return collect(request).thenApply(all -> all.setHeader(ok).build());
+        });
   }
 
   CompletableFuture<SqlPollResponse.Builder> poll(SqlPollRequest request, String owner) {

@@ -56,4 +56,9 @@ public record StoreStatus(Store meta, StoreStats stats, Duration silence, Durati
     }
     return "";
   }
+
+  /** Returns whether a store restricts clients to their grants. */
+  public static boolean enforcesGrants(Store store) {
+    return store.getEnforcesGrants() && store.getState() != StoreState.Tombstone;
+  }
 }

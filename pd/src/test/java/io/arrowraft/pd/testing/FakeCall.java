@@ -2,6 +2,9 @@ package io.arrowraft.pd.testing;
 
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.RpcCall;
+import io.arrowraft.runtime.security.Caller;
+import io.arrowraft.runtime.security.Role;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,6 +12,7 @@ import java.util.Optional;
 public final class FakeCall implements RpcCall {
   private final String peer;
   private final Map<String, String> headers;
+  private Caller caller = Caller.UNCHECKED;
 
   /** Creates a call without headers. */
   public FakeCall() {
@@ -27,6 +31,18 @@ public final class FakeCall implements RpcCall {
   private FakeCall(String peer, Map<String, String> headers) {
     this.peer = peer;
     this.headers = headers;
+  }
+
+  /** Creates a call with a certificate that has the given role. */
+  public static FakeCall of(Role role) {
+    FakeCall call = new FakeCall();
+    call.caller = new Caller("test", role, List.of());
+    return call;
+  }
+
+  @Override
+  public Caller caller() {
+    return caller;
   }
 
   @Override

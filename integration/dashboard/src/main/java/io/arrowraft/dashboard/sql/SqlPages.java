@@ -6,12 +6,14 @@ import io.arrowraft.catalog.activity.ActivityCollector;
 import io.arrowraft.catalog.activity.ClusterActivity;
 import io.arrowraft.catalog.activity.StatementSummaries;
 import io.arrowraft.catalog.label.KeyLabels;
+import io.arrowraft.dashboard.page.PageException;
 import io.arrowraft.dashboard.page.PageRequest;
 import io.arrowraft.dashboard.page.PageRoute;
 import io.arrowraft.dashboard.page.Paged;
 import io.arrowraft.dashboard.source.CachedSource;
 import io.arrowraft.dashboard.source.DashboardSources;
 import io.arrowraft.dashboard.source.Observed;
+import io.arrowraft.pd.store.StoreStatus;
 import io.arrowraft.proto.kvrpcpb.GetLockWaitInfoResponse;
 import io.arrowraft.proto.pd.SqlReportRequest;
 import io.arrowraft.proto.pd.SqlReportRequest.Period;
@@ -128,8 +130,28 @@ public final class SqlPages {
   public List<PageRoute> pages() {
     return List.of(
         PageRoute.of("/sql-servers", "SQL servers", "sqlServers.jte", request -> servers()),
-        PageRoute.of("/statements", "Statements", "statements.jte", this::statements),
-        PageRoute.of("/sessions", "Sessions and locks", "sessions.jte", this::sessions));
+        PageRoute.of("/statements", "Statements", "statements.jte", restricted(this::statements)),
+        PageRoute.of(
+            "/sessions", "Sessions and locks", "sessions.jte", restricted(this::sessions)));
+  }
+
+  /** Under enforced grants, a certificate must not see more here than its user does in SQL. */
+  private PageRoute.Loader restricted(PageRoute.Loader page) {
+    return request ->
+        request.isAdministrator()
+            ? page.load(request)
+            : sources
+                .stores()
+                .thenCompose(
+                    stores -> {
+                      if (stores.stream()
+                          .anyMatch(store -> StoreStatus.enforcesGrants(store.status().meta()))) {
+                        throw new PageException(
+                            403,
+                            "The stores enforce grants, so this page requires the role administrator. Query the system tables through an SQL server instead.");
+                      }
+                      return page.load(request);
+                    });
   }
 
   private CompletableFuture<ServersView> servers() {
