@@ -87,6 +87,7 @@ class DiagnoseIT {
               "java.lang.IllegalStateException\n    at ");
       assertThat(files.get("store/regions.json")).contains("\"start_key\" : \"?\"");
       assertThat(files).containsKeys("cluster/statements.json", "cluster/sql-servers.json");
+      assertThat(files.get("cluster/events-election.txt")).contains("became the leader");
       assertThat(files.get("cluster/stores.json")).contains("\"Up\"");
       files.forEach(
           (name, text) ->

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.time.Instant;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Removes all text from a server's JSON, except that of the fields which are listed here. */
 final class AllowedFields {
@@ -62,7 +65,30 @@ final class AllowedFields {
           "replication.isolation-level",
           "security.client-permissions");
 
+  /** The kinds of events whose text has only ids, addresses, zones and the names of operators. */
+  private static final Set<String> PLAIN_EVENTS = Set.of("election", "store", "move");
+
+  /** The start of any other event, up to the name of a table or a rule, or a value that is text. */
+  private static final Pattern EVENT_START =
+      Pattern.compile(
+          "(Created|Altered|Dropped) table |(Set|Reset|Changed|Removed) [a-z.-]+( to (\\d[\\d.]*[a-zA-Z]{0,3}|true|false)\\.$)?");
+
   private AllowedFields() {}
+
+  /** Formats a response of the dashboard's Events page, one event on each line. */
+  static String events(JsonNode page) {
+    StringBuilder lines = new StringBuilder();
+    for (JsonNode event : page.at("/events/items")) {
+      String text = event.path("text").asText();
+      if (!PLAIN_EVENTS.contains(event.path("kind").asText())) {
+        Matcher start = EVENT_START.matcher(text);
+        String kept = start.lookingAt() ? start.group() : "";
+        text = kept.equals(text) ? text : kept + "?";
+      }
+      lines.append(Instant.ofEpochMilli(event.path("millis").asLong()) + " " + text + "\n");
+    }
+    return lines.toString();
+  }
 
   /** Returns a copy with all numbers and flags, and with {@code ?} in place of other text. */
   static JsonNode of(JsonNode node) {

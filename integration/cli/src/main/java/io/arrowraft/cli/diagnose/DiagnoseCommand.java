@@ -144,6 +144,8 @@ public final class DiagnoseCommand implements Callable<Integer> {
     cluster.addJson("stores", API + "/stores");
     cluster.addJson("operators", API + "/operators?object=true");
     cluster.addJson("statements", "/dashboard/statements?format=json&period=all");
+    // One request for each kind, so that the many moves after a failure do not displace its cause.
+    List.of("election", "store", "move", "ddl", "setting").forEach(cluster::addEvents);
     int statusPort = SqlSettings.fixed().get(SqlSettings.STATUS_PORT);
     for (String mysql :
         cluster

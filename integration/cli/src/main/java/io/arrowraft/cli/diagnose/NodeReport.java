@@ -46,6 +46,11 @@ final class NodeReport {
     return this;
   }
 
+  void addEvents(String kind) {
+    fetchJson("/dashboard/events?format=json&kind=" + kind)
+        .ifPresent(page -> add("events-" + kind + ".txt", AllowedFields.events(page)));
+  }
+
   /** Adds the allowed fields of a response, and returns all of it, or a missing node. */
   JsonNode addJson(String name, String path) {
     Optional<JsonNode> response = fetchJson(path);
