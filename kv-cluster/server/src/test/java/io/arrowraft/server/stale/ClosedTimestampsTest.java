@@ -1,6 +1,7 @@
 package io.arrowraft.server.stale;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.kvrpcpb.Context;
@@ -9,6 +10,7 @@ import io.arrowraft.server.peer.RegionConfig;
 import io.arrowraft.server.peer.RegionTestCluster;
 import io.arrowraft.server.peer.RegionTestCluster.Node;
 import io.arrowraft.server.region.RegionContext;
+import io.arrowraft.server.region.RegionErrorException;
 import io.arrowraft.server.region.RegionSnapshot;
 import io.arrowraft.server.txn.MemoryLocks;
 import io.arrowraft.server.txn.TimestampSync;
@@ -100,6 +102,38 @@ class ClosedTimestampsTest {
     assertThat(raftMessages).isZero();
     assertThat(locks.get(leader.id).maxTimestamp()).isPositive();
     assertThat(serves(follower, ++issued)).isFalse();
+  }
+
+  /** TiKV's clients set the flag without listing closed timestamps, so no round runs for them. */
+  @Test
+  void followerRedirectsAStaleReadThatIsNotClosedUnlessItIsAlsoAReplicaRead() {
+    assertThatThrownBy(staleRead(follower, false)::join)
+        .isInstanceOfSatisfying(
+            RegionErrorException.class,
+            rejected ->
+                assertThat(rejected.error().getNotLeader().getLeader().getStoreId())
+                    .isEqualTo(leader.id));
+    assertThat(staleRead(leader, false)).isCompleted();
+    assertThat(staleRead(follower, true)).isCompleted();
+  }
+
+  private CompletableFuture<Void> staleRead(Node node, boolean replicaRead) {
+    RegionContext address = cluster.request(node, 1);
+    Context context =
+        Context.newBuilder()
+            .setRegionId(1)
+            .setRegionEpoch(address.epoch())
+            .setPeer(address.peer())
+            .setStaleRead(true)
+            .setReplicaRead(replicaRead)
+            .build();
+    RegionContext request =
+        RegionContext.of(context, address.deadline()).staleAt(context, ++issued);
+    CompletableFuture<Void> read =
+        node.regions().snapshot(request).thenAccept(RegionSnapshot::close).toCompletableFuture();
+    cluster.world.run(Duration.ofSeconds(1));
+    assertThat(read).isDone();
+    return read;
   }
 
   @Test
