@@ -84,10 +84,16 @@ public final class StatementDigest {
     return sum | 1;
   }
 
-  /** A password can be a word, or a string that the session's modes make a name. */
+  /**
+   * A password can be a word, or a string that the session's modes make a name. In Spark's syntax,
+   * the value of a property has no quotes, as in {@code SET fs.s3a.secret.key=abc}.
+   */
   private boolean precedesSecret(Token token) {
+    if (token.is("=")) {
+      return at(0).is("SET") && at(2).is(".");
+    }
     return (token.is("IDENTIFIED") || token.keyword().endsWith("PASSWORD"))
-        && !DML.contains(tokens.get(0).keyword());
+        && !DML.contains(at(0).keyword());
   }
 
   /** Returns the position after a literal with its sign, or else the same position. */
