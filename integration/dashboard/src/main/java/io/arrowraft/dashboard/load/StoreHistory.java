@@ -15,17 +15,20 @@ import io.arrowraft.runtime.rpc.RoundTrips;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples all stores while this member is the leader, and adds the cluster's totals to the
- * replicated history.
+ * Samples all stores while this member is the leader, and adds the cluster's totals and the changes
+ * of settings to the replicated history.
  */
 public final class StoreHistory {
   public static final String CERTIFICATE_EXPIRY =
@@ -107,6 +110,7 @@ public final class StoreHistory {
         .thenCompose(
             all ->
                 stores.call(all, REQUEST.toBuilder().addAllPingStoreIds(pingTargets(all)).build()))
+        .thenCompose(reports -> recordSettingChanges(reports).thenApply(recorded -> reports))
         .thenApply(reports -> LoadInterval.Load.encode(update(reports, beganMillis)))
         .thenCompose(
             load ->
@@ -122,6 +126,36 @@ public final class StoreHistory {
               latest = Map.of();
               return null;
             });
+  }
+
+  /** Adds the stores' changes of settings to the event log, unless any leader has added them. */
+  private CompletableFuture<Void> recordSettingChanges(
+      Map<Long, Observed<ReadLoadResponse>> reports) {
+    Set<History.Entry> added = new LinkedHashSet<>();
+    reports.forEach((id, report) -> added.addAll(settingChanges(id, report)));
+    latest.forEach((id, known) -> settingChanges(id, known.report()).forEach(added::remove));
+    if (added.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return sources
+        .records(records -> records.history(History.Kind.SETTING))
+        .thenCompose(
+            recorded -> {
+              recorded.forEach(added::remove);
+              return sources.records(records -> records.addHistory(List.copyOf(added)));
+            });
+  }
+
+  private static List<History.Entry> settingChanges(long store, Observed<ReadLoadResponse> report) {
+    return Stream.ofNullable(report.value())
+        .flatMap(value -> value.getSettingEventsList().stream())
+        .map(
+            event ->
+                new History.Entry(
+                    History.Kind.SETTING,
+                    event.getMillis(),
+                    "%s on store %d.".formatted(event.getText(), store)))
+        .toList();
   }
 
   /** Selects the stores to which latency is measured: the first of each zone, then the second. */

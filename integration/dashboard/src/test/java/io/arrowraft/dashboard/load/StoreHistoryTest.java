@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.dashboard.FakePlacement;
 import io.arrowraft.dashboard.source.DashboardSources;
+import io.arrowraft.pd.history.History;
 import io.arrowraft.proto.store.ReadLoadResponse;
+import io.arrowraft.proto.store.SettingEvent;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -57,6 +59,21 @@ class StoreHistoryTest {
     assertThat(history.latest().get(2L).load().readP99Millis()).isEqualTo(50);
     assertThat(history.latest().get(3L).load()).isNull();
     assertThat(history.latest().get(3L).clockOffsetMillis()).isGreaterThan(3_000_000);
+  }
+
+  @Test
+  void recordsAChangedSettingOfAStoreOnceAcrossLeaders() {
+    SettingEvent change = SettingEvent.newBuilder().setMillis(7).setText("Reset log.level").build();
+    cluster.respond(2, "ReadLoad", ReadLoadResponse.newBuilder().addSettingEvents(change).build());
+
+    for (StoreHistory leader : List.of(history, history, new StoreHistory(sources))) {
+      CompletableFuture.supplyAsync(leader::sample, sources.loop())
+          .thenCompose(done -> done)
+          .join();
+    }
+
+    assertThat(cluster.history(History.Kind.SETTING).join())
+        .containsExactly(new History.Entry(History.Kind.SETTING, 7, "Reset log.level on store 2."));
   }
 
   @Test

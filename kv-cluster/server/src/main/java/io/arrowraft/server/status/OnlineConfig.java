@@ -74,6 +74,7 @@ public final class OnlineConfig {
       logLevels.accept(level);
     }
     current = next;
+    node.settingChanges().add(change);
     LOG.atInfo()
         .addKeyValue("set", change.set())
         .addKeyValue("reset", change.reset())

@@ -108,6 +108,7 @@ public final class StoreNode implements AutoCloseable {
   private final RpcClient client;
   private final RpcServers servers;
   private final PdClient pd;
+  private final RecentSettingChanges settingChanges;
   private final Optional<DiskSpace> disk;
   private final WorkerPool worker;
   private final StoreIdentity identity;
@@ -166,6 +167,7 @@ public final class StoreNode implements AutoCloseable {
     config.listen().requireReachable();
     this.config = config;
     this.environment = environment;
+    this.settingChanges = new RecentSettingChanges(environment.time());
     this.storage = storage;
     this.servers = servers;
     this.pd = pd;
@@ -336,7 +338,11 @@ public final class StoreNode implements AutoCloseable {
     bound.addAll(imports.services());
     bound.add(
         new StoreReportService(
-                environment, services, regions.regions(), new RemoteReplicas(direct, addresses))
+                environment,
+                services,
+                regions.regions(),
+                new RemoteReplicas(direct, addresses),
+                settingChanges)
             .bind());
     bound.addAll(hosted);
     closed = closedTimestamps(ident, memoryLocks, remote);
@@ -514,6 +520,10 @@ public final class StoreNode implements AutoCloseable {
   /** Returns the store's services and their counters. Valid once {@link #start} has completed. */
   public StoreServices services() {
     return services;
+  }
+
+  public RecentSettingChanges settingChanges() {
+    return settingChanges;
   }
 
   /**

@@ -49,6 +49,7 @@ final class StoreReportService {
   private final Environment environment;
   private final StoreServices services;
   private final RegionStore regions;
+  private final RecentSettingChanges settingChanges;
   private final Executor pool;
   private final RoundTrips<Long> roundTrips;
 
@@ -58,7 +59,12 @@ final class StoreReportService {
    * @param remote must not forward calls, which would hide a failed link from the pings
    */
   StoreReportService(
-      Environment environment, StoreServices services, RegionStore regions, RemoteReplicas remote) {
+      Environment environment,
+      StoreServices services,
+      RegionStore regions,
+      RemoteReplicas remote,
+      RecentSettingChanges settingChanges) {
+    this.settingChanges = settingChanges;
     this.environment = environment;
     this.services = services;
     this.regions = regions;
@@ -93,6 +99,7 @@ final class StoreReportService {
             .setWallMillis(environment.time().wallMillis())
             .setNanos(environment.time().nanos())
             .putAllRoundTripMicros(roundTrips.measure(request.getPingStoreIdsList()))
+            .addAllSettingEvents(settingChanges.list())
             .addAllBucketMicros(RequestLatencies.bounds())
             .addAllReads(services.slowLog().reads().counts())
             .addAllWrites(services.slowLog().writes().counts());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.config.SettingSource;
+import io.arrowraft.proto.store.SettingEvent;
 import io.arrowraft.rpc.http.HealthProbes;
 import io.arrowraft.rpc.http.HttpRequest;
 import io.arrowraft.rpc.http.HttpResult;
@@ -89,6 +90,10 @@ class OnlineConfigTest {
     assertThat(store.node.replicas().config().splitBytes()).isEqualTo(64L << 20);
     assertThat(store.node.services().maxTsLimit().maxDrift()).isEqualTo(Duration.ofMinutes(5));
     assertThat(levels).containsExactly("debug");
+    assertThat(store.node.settingChanges().list())
+        .hasSize(6)
+        .extracting(SettingEvent::getText)
+        .contains("Set log.level to debug");
     JsonNode shown =
         new ObjectMapper()
             .readTree(RunningStore.get(http.handle(HttpRequest.of("GET", "/config", ""))).body());
