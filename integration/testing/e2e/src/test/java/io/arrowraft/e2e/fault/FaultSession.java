@@ -106,12 +106,11 @@ final class FaultSession implements AutoCloseable {
         () -> inspector.regionWithoutReplicas(replicas));
   }
 
-  /** Splits the regions at the start of a table, and returns that key. */
-  Bytes splitTable(String name) {
+  /** Splits the regions at the start of a table. */
+  void splitTable(String name) {
     Bytes start =
         Bytes.wrap(client.await(client.tables().open(name)).range().start().toByteArray());
     client.await(client.split(KeySpace.TRANSACTIONAL, List.of(start)));
-    return start;
   }
 
   /** Disables leader balancing, so that any later election is caused by missed messages. */

@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,15 +47,16 @@ class ZonePauseLongIT {
   private static final Duration FAULT = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int ROUNDS = Integer.getInteger("zones.rounds", 3);
+  private static final String INCREMENT = "UPDATE zones.t%d SET n = n + 1 WHERE id = %d";
   private static final String PASSWORD = "zone-test";
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final List<Writer> writers = new ArrayList<>();
+  private final List<Probe> probes = new ArrayList<>();
   private NamespaceNetwork network;
   private FaultCluster cluster;
   private AsyncClient client;
   private String sqlAddress;
-  private volatile boolean stopping;
+  private final CountDownLatch stopped = new CountDownLatch(1);
 
   @Test
   void statementsSucceedDuringLinkCutIsolationAndRestart(@TempDir Path data) throws Exception {
@@ -70,21 +73,33 @@ class ZonePauseLongIT {
       sqlAddress =
           cluster.addSqlServer(1, Files.writeString(data.resolve("password"), PASSWORD)).address();
       createTables();
-      for (int zone : ZONES) {
-        Writer writer = new Writer("zones.t" + zone);
-        writer.running = threads.submit(writer);
-        writers.add(writer);
-      }
+      ZONES.forEach(zone -> probes.add(new Probe("t" + zone, INCREMENT.formatted(zone, 1))));
+      probes.add(
+          new Probe(
+              "t1 and t3",
+              "BEGIN",
+              INCREMENT.formatted(1, 2),
+              INCREMENT.formatted(3, 2),
+              "COMMIT"));
+      probes.add(
+          new Probe("stale t3", "SET arrowraft_max_staleness = 3", "SELECT n FROM zones.t3"));
+      // A stale read fails if its snapshot precedes the table.
+      FaultSession.repeatFor(Duration.ofSeconds(3), () -> {});
+      probes.forEach(probe -> probe.running = threads.submit(probe));
       for (int round = 0; round < ROUNDS; round++) {
         injectFaults();
       }
-      stopping = true;
-      for (Writer writer : writers) {
-        writer.running.get();
-        assertThat(sum(writer.table)).isEqualTo(writer.commits.get());
+      stopped.countDown();
+      for (Probe probe : probes) {
+        probe.running.get();
+      }
+      for (int zone : ZONES) {
+        long inTransactions = zone == 2 ? 0 : probes.get(ZONES.size()).commits.get();
+        assertThat(sum("zones.t" + zone))
+            .isEqualTo(probes.get(zone - 1).commits.get() + inTransactions);
       }
     } finally {
-      stopping = true;
+      stopped.countDown();
       threads.shutdownNow();
     }
   }
@@ -113,30 +128,34 @@ class ZonePauseLongIT {
   private void measure(String name, int pdLeader, Runnable fault) throws Exception {
     placeLeaders(pdLeader);
     awaitCommits(Duration.ofSeconds(5));
-    writers.forEach(writer -> writer.longestNanos.set(0));
+    probes.forEach(probe -> probe.longestNanos.set(0));
     fault.run();
     awaitCommits(FAULT);
     assertThat(sum("zones.t3")).as("a scan during the fault").isPositive();
     System.out.printf(
-        "%s: the slowest statements on t1, t2 and t3 took %s ms%n",
-        name, writers.stream().map(writer -> writer.longestNanos.get() / 1_000_000).toList());
+        "%tT %s: the slowest transactions took %s%n",
+        System.currentTimeMillis(),
+        name,
+        probes.stream()
+            .map(probe -> probe.name + ": " + probe.longestNanos.get() / 1_000_000 + " ms")
+            .toList());
     network.heal();
   }
 
-  /** Lets the writers run for a period, and then waits until each has committed again. */
+  /** Lets the probes run for a period, and then waits until each has committed again. */
   private void awaitCommits(Duration period) throws Exception {
     FaultSession.repeatFor(period, () -> {});
-    for (Writer writer : writers) {
-      long before = writer.commits.get();
+    for (Probe probe : probes) {
+      long before = probe.commits.get();
       ConditionPoller.awaitCondition(
-          "a commit to " + writer.table,
+          "a commit on " + probe.name,
           TIMEOUT,
           () ->
-              writer.running.isDone() || writer.commits.get() > before + 1
+              probe.running.isDone() || probe.commits.get() > before + 1
                   ? Optional.empty()
                   : Optional.of("none"));
-      if (writer.running.isDone()) {
-        writer.running.get();
+      if (probe.running.isDone()) {
+        probe.running.get();
       }
     }
   }
@@ -150,7 +169,7 @@ class ZonePauseLongIT {
       for (int zone : ZONES) {
         sql.execute(
             "CREATE TABLE zones.t%d (id INT PRIMARY KEY, n BIGINT NOT NULL)".formatted(zone));
-        sql.execute("INSERT INTO zones.t%d VALUES (1, 0)".formatted(zone));
+        sql.execute("INSERT INTO zones.t%d VALUES (1, 0), (2, 0)".formatted(zone));
         client.await(client.split(KeySpace.TRANSACTIONAL, List.of(firstKey(zone))));
       }
     }
@@ -231,28 +250,31 @@ class ZonePauseLongIT {
         PASSWORD);
   }
 
-  /** Increments a counter in a table, with one statement at a time. */
-  private final class Writer implements Callable<Void> {
-    final String table;
+  /** Repeats a transaction, and records how long it takes. */
+  private final class Probe implements Callable<Void> {
+    final String name;
+    final List<String> statements;
     final AtomicLong commits = new AtomicLong();
     final AtomicLong longestNanos = new AtomicLong();
     Future<Void> running;
 
-    Writer(String table) {
-      this.table = table;
+    Probe(String name, String... statements) {
+      this.name = name;
+      this.statements = List.of(statements);
     }
 
     @Override
     public Void call() throws SQLException, InterruptedException {
       try (Connection connection = connect();
           Statement sql = connection.createStatement()) {
-        while (!stopping) {
+        // The pace leaves CPU time for the seven processes.
+        while (!stopped.await(50, TimeUnit.MILLISECONDS)) {
           long begun = System.nanoTime();
-          sql.executeUpdate("UPDATE " + table + " SET n = n + 1 WHERE id = 1");
+          for (String statement : statements) {
+            sql.execute(statement);
+          }
           longestNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
           commits.incrementAndGet();
-          // The pace leaves CPU time for the seven processes.
-          Thread.sleep(50);
         }
       }
       return null;
