@@ -142,7 +142,8 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
     PeerChannel channel = channel(address, headers);
     ClientCall<Q, R> call = channel.newCall(descriptor(method), options(timeout));
     call.start(new StreamListener<>(responses, method + " at " + address), headers);
-    ClientStream<Q> stream = new ClientStream<>(call);
+    ClientStream<Q> stream =
+        new ClientStream<>(call, method.kind() == RpcMethod.Kind.SERVER_STREAM);
     // Time out the connection handshake separately. A streamed response may take minutes, so the
     // call's deadline is too long to detect a frozen server.
     if (method.kind() == RpcMethod.Kind.SERVER_STREAM) {
@@ -291,10 +292,12 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
    */
   private static final class ClientStream<Q> implements RpcStream<Q> {
     private final ClientCall<Q, ?> call;
+    private final boolean sendsOneMessage;
     private boolean ended;
 
-    ClientStream(ClientCall<Q, ?> call) {
+    ClientStream(ClientCall<Q, ?> call, boolean sendsOneMessage) {
       this.call = call;
+      this.sendsOneMessage = sendsOneMessage;
     }
 
     @Override
@@ -306,7 +309,8 @@ public final class GrpcRpcClient implements RpcClient, AutoCloseable {
 
     @Override
     public boolean isReady() {
-      return call.isReady();
+      // gRPC never calls onReady for such a call, so a sender must not wait for it.
+      return sendsOneMessage || call.isReady();
     }
 
     @Override

@@ -44,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests forwarding between servers with TLS. The simulator tests the choice of the route. */
 class ForwardingTest {
@@ -60,6 +62,7 @@ class ForwardingTest {
   private final OpenResources opened = new OpenResources();
   private final List<String> nodes = new CopyOnWriteArrayList<>();
   private final AtomicInteger executed = new AtomicInteger();
+  private RpcMethod<TsoRequest, TsoResponse> echo = ECHO;
 
   @BeforeAll
   static void createCertificates(@TempDir Path directory) throws IOException {
@@ -146,6 +149,25 @@ class ForwardingTest {
     assertThat(broken.ended.join().outcomeUnknown()).isTrue();
   }
 
+  /** gRPC reports the readiness of a call differently for each kind of stream. */
+  @ParameterizedTest
+  @EnumSource(names = "UNARY", mode = EnumSource.Mode.EXCLUDE)
+  void relaysEveryKindOfStream(RpcMethod.Kind kind) {
+    echo = new RpcMethod<>(ECHO.service(), ECHO.name(), kind, ECHO.requests(), ECHO.responses());
+    String target = serve("target").address();
+    String hop = serve("hop").address();
+
+    Collector responses = new Collector();
+    RpcStream<TsoRequest> stream =
+        client(Role.CLIENT, Map.of(HOST, target)).open(hop, echo, TIMEOUT, responses);
+    stream.request(2);
+    stream.send(TsoRequest.newBuilder().setCount(7).build());
+    stream.complete();
+
+    assertThat(responses.ended.join()).isNull();
+    assertThat(responses.counts).containsExactly(7);
+  }
+
   private static String who(RpcClient client, String address) {
     return client
         .call(address, WHO, GetMembersRequest.getDefaultInstance(), TIMEOUT)
@@ -187,7 +209,7 @@ class ForwardingTest {
                 FOR_MEMBERS,
                 (request, call) ->
                     CompletableFuture.completedFuture(PutStoreResponse.getDefaultInstance()))
-            .stream(ECHO, (responses, call) -> new Echo(responses))
+            .stream(echo, (responses, call) -> new Echo(responses))
             .build();
     Forwarder forwarder =
         new Forwarder(
