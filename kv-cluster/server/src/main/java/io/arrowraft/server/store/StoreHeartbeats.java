@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreHeartbeats {
   private static final int LEADERLESS_REGIONS_MAX = 4096;
+  private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(StoreHeartbeats.class);
 
   private final StoreConfig config;
@@ -58,6 +60,8 @@ final class StoreHeartbeats {
   private int nextPart;
   private Timer storeTimer;
   private Timer regionTimer;
+  private Optional<DiskSpace.Usage> lastUsage = Optional.empty();
+  private boolean stopping;
   private boolean stopped;
   private volatile Optional<String> lastFailure = Optional.empty();
 
@@ -129,6 +133,23 @@ final class StoreHeartbeats {
     return removed;
   }
 
+  /**
+   * Reports that the store is shutting down, so that the placement driver moves no more leaders to
+   * it. Any thread may call it.
+   *
+   * @return completes when the placement driver has responded, or after a short time
+   */
+  CompletableFuture<Void> announceStop() {
+    CompletableFuture<Void> announced = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          stopping = true;
+          loop.schedule(ANNOUNCEMENT_TIMEOUT, () -> announced.complete(null));
+          send(lastUsage).whenComplete((done, failure) -> announced.complete(null));
+        });
+    return announced;
+  }
+
   /** Returns why the latest store heartbeat failed. Any thread may call it. */
   Optional<String> lastFailure() {
     return lastFailure;
@@ -166,11 +187,12 @@ final class StoreHeartbeats {
     }
   }
 
-  private void send(Optional<DiskSpace.Usage> usage) {
+  private CompletionStage<?> send(Optional<DiskSpace.Usage> usage) {
     if (stopped) {
-      return;
+      return CompletableFuture.completedFuture(null);
     }
-    pd.storeHeartbeat(stats(usage))
+    lastUsage = usage;
+    return pd.storeHeartbeat(stats(usage))
         .whenComplete(
             (response, failure) -> {
               lastFailure =
@@ -239,6 +261,7 @@ final class StoreHeartbeats {
             .setStartTime((int) startSeconds)
             .setSendingSnapCount(activity.sendingSnapshots())
             .setIsBusy(activity.rejections() > 0 || activity.logStalled() || activity.full())
+            .setIsStopping(stopping)
             .setBytesWritten(load.bytesWritten())
             .setKeysWritten(load.keysWritten())
             .setBytesRead(load.bytesRead())

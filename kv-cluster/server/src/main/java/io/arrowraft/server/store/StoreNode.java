@@ -531,8 +531,11 @@ public final class StoreNode implements AutoCloseable {
    * longer than the timeout. Call before {@link #stop} if the other stores keep running.
    */
   public CompletableFuture<Void> leave(Duration timeout) {
-    StoreRegions present = regions;
-    return present == null ? CompletableFuture.completedFuture(null) : present.leave(timeout);
+    StoreHeartbeats reporting = heartbeats;
+    // Otherwise the balancer would move leaders to this store, because it has the fewest.
+    return reporting == null
+        ? CompletableFuture.completedFuture(null)
+        : reporting.announceStop().thenCompose(announced -> regions.leave(timeout));
   }
 
   /** Stops serving and shuts down all replicas. May also be called after a failed start. */

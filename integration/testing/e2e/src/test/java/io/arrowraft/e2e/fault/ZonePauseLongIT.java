@@ -131,6 +131,7 @@ class ZonePauseLongIT {
     probes.forEach(probe -> probe.longestNanos.set(0));
     fault.run();
     awaitCommits(FAULT);
+    // Scans use streams, which are forwarded differently than requests.
     assertThat(sum("zones.t3")).as("a scan during the fault").isPositive();
     System.out.printf(
         "%tT %s: the slowest transactions took %s%n",
@@ -161,8 +162,6 @@ class ZonePauseLongIT {
   }
 
   private void createTables() throws SQLException {
-    post("/schedulers/balance-leader-scheduler", "{\"delay\":3600}");
-    post("/schedulers/balance-hot-region-scheduler", "{\"delay\":3600}");
     try (Connection connection = connect();
         Statement sql = connection.createStatement()) {
       sql.execute("CREATE DATABASE zones");
@@ -236,10 +235,12 @@ class ZonePauseLongIT {
 
   private long sum(String table) throws SQLException {
     try (Connection connection = connect();
-        Statement sql = connection.createStatement();
-        ResultSet rows = sql.executeQuery("SELECT sum(n) FROM " + table)) {
-      rows.next();
-      return rows.getLong(1);
+        Statement sql = connection.createStatement()) {
+      sql.execute("SET arrowraft_route = 'coprocessor', max_execution_time = 30000");
+      try (ResultSet rows = sql.executeQuery("SELECT sum(n) FROM " + table)) {
+        rows.next();
+        return rows.getLong(1);
+      }
     }
   }
 

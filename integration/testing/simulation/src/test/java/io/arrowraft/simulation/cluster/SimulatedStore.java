@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** A simulated machine that runs a store. */
 final class SimulatedStore implements SimulatedMachine {
@@ -121,11 +122,15 @@ final class SimulatedStore implements SimulatedMachine {
     disks.crash(losesPower);
   }
 
+  /** Begins a graceful shutdown, but keeps running. */
+  CompletableFuture<Void> leave() {
+    return store.leave(LEADER_TRANSFER_TIMEOUT);
+  }
+
   @Override
   public void restartGracefully() {
     StoreNode stopping = store;
-    SimulatedSupervisor.restartAfter(
-        stopping.leave(LEADER_TRANSFER_TIMEOUT).thenCompose(left -> stopping.stop()), world, this);
+    SimulatedSupervisor.restartAfter(leave().thenCompose(left -> stopping.stop()), world, this);
   }
 
   @Override

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -140,6 +141,24 @@ class ZoneFailureTest {
             .as(server.node().name())
             .isLessThan(NO_PAUSE);
       }
+    }
+  }
+
+  @Test
+  void balancerMovesNoLeaderToStoreThatIsShuttingDown() {
+    for (Run run : runs()) {
+      run.admin("POST", "/schedulers/balance-leader-scheduler", "{\"delay\":0}");
+      SimulatedStore leaving = run.leader(MetaKeys.tables());
+      run.await(leaving.leave());
+
+      List<Bytes> keys =
+          Stream.concat(Stream.of(MetaKeys.tables()), run.writers.stream().map(Writer::key))
+              .map(Run::encoded)
+              .toList();
+      assertThat(
+              run.world.runUntil(
+                  () -> keys.stream().anyMatch(key -> leaving.leads(key.toByteArray())), FAULT))
+          .isFalse();
     }
   }
 
