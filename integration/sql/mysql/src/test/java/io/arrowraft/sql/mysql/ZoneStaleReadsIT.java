@@ -31,7 +31,8 @@ class ZoneStaleReadsIT {
       ZonedCluster.Server local = cluster.server("a");
       ZonedCluster.Server remote = cluster.server("b");
       try (Connection near = local.connect();
-          Connection far = remote.connect()) {
+          Connection far = remote.connect();
+          Connection observer = cluster.server("b").connect()) {
         String values =
             IntStream.range(0, ROWS)
                 .mapToObj(id -> "(%d, 1, %d)".formatted(id, id))
@@ -52,6 +53,10 @@ class ZoneStaleReadsIT {
 
         remote.delay(Duration.ofHours(1));
         run(near, "ALTER TABLE t ADD COLUMN added INT DEFAULT 7", "UPDATE t SET v = 2");
+        // A lock that the zone's replica still has must be resolved in another zone.
+        run(observer, "SET arrowraft_max_staleness = 60");
+        awaitValue(observer, 2);
+        assertThat(rows(observer, "SELECT SUM(v) FROM t")).containsExactly("" + 2 * ROWS);
         awaitValue(far, 2);
         // The SQL servers poll the catalog's region, which has one replica in the zone.
         SqlFixture.await(
