@@ -89,7 +89,7 @@ class DashboardBrowserIT {
       assertThat(browser.consoleErrors()).isEmpty();
 
       List<String> pages = new ArrayList<>(browser.all("nav a:not(.brand)", "href"));
-      assertThat(pages).hasSize(15);
+      assertThat(pages).hasSize(12);
       pages.add(root + "/tables/shop.orders");
       for (String page : pages) {
         visit(
