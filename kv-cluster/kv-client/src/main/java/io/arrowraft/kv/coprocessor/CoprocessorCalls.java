@@ -209,7 +209,10 @@ public final class CoprocessorCalls {
         ignored -> {
           session.begin(calls::backoffWithin);
           return handleInterruption(target, request, interruption, session)
-              .thenCompose(handled -> splitByRegion(left, request.routing(), session.backoff()))
+              .thenCompose(
+                  handled ->
+                      new RegionRangeSplitter(calls, replicas, request.routing(), session.backoff())
+                          .splitAfterFailure(left))
               .thenApply(
                   targets ->
                       new Resumption(

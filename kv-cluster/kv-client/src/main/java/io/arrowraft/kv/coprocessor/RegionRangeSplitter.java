@@ -14,6 +14,7 @@ import io.arrowraft.proto.metapb.Peer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -32,6 +33,7 @@ final class RegionRangeSplitter {
   private final List<RegionRanges> parts = new ArrayList<>();
   private final CompletableFuture<List<RegionRanges>> result = new CompletableFuture<>();
   private int lookups;
+  private boolean afterFailure;
 
   /**
    * The region key from which cached regions must be reloaded before use; null if there is none.
@@ -49,6 +51,12 @@ final class RegionRangeSplitter {
   /** Like {@link #split}, but reloads each page of regions just before it is used. */
   CompletableFuture<List<RegionRanges>> splitCurrent(List<KeyRange> ranges) {
     reloadFrom = Bytes.EMPTY;
+    return split(ranges);
+  }
+
+  /** Like {@link #split}, but even a stale read does not use an invalidated region. */
+  CompletableFuture<List<RegionRanges>> splitAfterFailure(List<KeyRange> ranges) {
+    afterFailure = true;
     return split(ranges);
   }
 
@@ -88,6 +96,12 @@ final class RegionRangeSplitter {
                 reloadFrom = next.isEmpty() ? null : next;
                 return calls.locate(start, backoff);
               });
+    }
+    if (routing.replica() == ReplicaRouting.Replica.STALE && !afterFailure) {
+      Optional<Region> known = calls.lastKnownRegion(start);
+      if (known.isPresent()) {
+        return CompletableFuture.completedFuture(known.get());
+      }
     }
     if (calls.cachedRegion(start).isEmpty() && ++lookups > SINGLE_LOOKUPS) {
       return calls

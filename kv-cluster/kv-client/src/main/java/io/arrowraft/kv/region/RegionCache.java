@@ -9,9 +9,11 @@ import io.arrowraft.runtime.EventLoop;
 import io.arrowraft.runtime.LruCache;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,16 +31,34 @@ public final class RegionCache {
   /** Start keys by region id, least recently used first. */
   private final LruCache<Long, Bytes> byUse;
 
+  /** The ids of the entries that only {@link #lastKnown} returns. */
+  private final Set<Long> invalid = new HashSet<>();
+
   private final Map<Bytes, CompletableFuture<Optional<Region>>> lookups = new TreeMap<>();
 
   RegionCache(EventLoop loop, PdClient pd, int regionsMax) {
     this.loop = loop;
     this.pd = pd;
-    this.byUse = LruCache.ofEntries(regionsMax, (id, start) -> byStart.remove(start));
+    this.byUse =
+        LruCache.ofEntries(
+            regionsMax,
+            (id, start) -> {
+              byStart.remove(start);
+              invalid.remove(id);
+            });
   }
 
   /** Returns the cached region that contains a region key, if any. */
   Optional<Region> cached(Bytes regionKey) {
+    return lastKnown(regionKey).filter(this::isValid);
+  }
+
+  /**
+   * Like {@link #cached}, but includes an invalidated region. A request that cannot reach the
+   * leader invalidates the region, although a replica in the client's zone can still serve stale
+   * reads.
+   */
+  Optional<Region> lastKnown(Bytes regionKey) {
     Map.Entry<Bytes, Region> entry = byStart.floorEntry(regionKey);
     if (entry == null || !entry.getValue().contains(regionKey)) {
       return Optional.empty();
@@ -52,6 +72,10 @@ public final class RegionCache {
    * bound means the end of the key space.
    */
   Optional<Region> cachedBelow(Bytes bound) {
+    return lastKnownBelow(bound).filter(this::isValid);
+  }
+
+  Optional<Region> lastKnownBelow(Bytes bound) {
     Map.Entry<Bytes, Region> entry =
         bound.isEmpty() ? byStart.lastEntry() : byStart.lowerEntry(bound);
     if (entry == null
@@ -100,11 +124,16 @@ public final class RegionCache {
         .filter(
             region ->
                 overlapped(region).stream()
+                    .filter(this::isValid)
                     .noneMatch(
                         known ->
                             known.isSameVersion(region)
                                 || known.epoch().getVersion() > region.epoch().getVersion()))
         .ifPresent(this::add);
+  }
+
+  private boolean isValid(Region region) {
+    return invalid.isEmpty() || !invalid.contains(region.id());
   }
 
   private List<Region> overlapped(Region region) {
@@ -129,15 +158,15 @@ public final class RegionCache {
     byUse.put(region.id(), region.startKey());
   }
 
-  /** Evicts {@code region}, unless the cached entry has a different epoch. */
+  /** Makes the next lookup reload {@code region}, unless the cached entry has a different epoch. */
   void invalidate(Region region) {
     Bytes start = byUse.get(region.id());
     if (start != null && byStart.get(start).isSameVersion(region)) {
-      evict(region.id());
+      invalid.add(region.id());
     }
   }
 
-  /** Evicts {@code region} and adds the regions that a store reported as its replacements. */
+  /** Invalidates {@code region} and adds the regions that a store reported as its replacements. */
   void replace(Region region, List<io.arrowraft.proto.metapb.Region> current) {
     invalidate(region);
     for (io.arrowraft.proto.metapb.Region now : current) {
@@ -160,7 +189,7 @@ public final class RegionCache {
   }
 
   int size() {
-    return byStart.size();
+    return byStart.size() - invalid.size();
   }
 
   /**
@@ -174,6 +203,7 @@ public final class RegionCache {
   }
 
   private void evict(long regionId) {
+    invalid.remove(regionId);
     Bytes start = byUse.remove(regionId);
     if (start != null) {
       byStart.remove(start);

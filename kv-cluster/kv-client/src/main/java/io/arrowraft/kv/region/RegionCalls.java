@@ -359,10 +359,21 @@ public final class RegionCalls {
   }
 
   /**
+   * Like {@link #cachedRegion}, but for the first attempt of a stale read, which needs no leader.
+   */
+  public Optional<Region> lastKnownRegion(Bytes regionKey) {
+    return cache.lastKnown(regionKey);
+  }
+
+  private Optional<Region> cached(Bytes regionKey, Backoff backoff) {
+    return backoff.isFirstStaleAttempt() ? cache.lastKnown(regionKey) : cache.cached(regionKey);
+  }
+
+  /**
    * Returns the region that contains a region key, querying the placement driver on a cache miss.
    */
   public CompletableFuture<Region> locate(Bytes regionKey, Backoff backoff) {
-    Optional<Region> cachedRegion = cache.cached(regionKey);
+    Optional<Region> cachedRegion = cached(regionKey, backoff);
     if (cachedRegion.isPresent()) {
       return CompletableFuture.completedFuture(cachedRegion.get());
     }
@@ -383,7 +394,8 @@ public final class RegionCalls {
    * @param bound region key; empty for the end of the key space
    */
   public CompletableFuture<Region> locateBelow(Bytes bound, Backoff backoff) {
-    Optional<Region> cachedRegion = cache.cachedBelow(bound);
+    Optional<Region> cachedRegion =
+        backoff.isFirstStaleAttempt() ? cache.lastKnownBelow(bound) : cache.cachedBelow(bound);
     return cachedRegion.isPresent()
         ? CompletableFuture.completedFuture(cachedRegion.get())
         : locate(RegionCache.justBelow(bound), backoff)
@@ -454,7 +466,7 @@ public final class RegionCalls {
     int next = from;
     while (next < items.size()) {
       Bytes regionKey = shape.space().regionKey(shape.key().apply(items.get(next)));
-      Optional<Region> region = cache.cached(regionKey);
+      Optional<Region> region = cached(regionKey, backoff);
       if (region.isEmpty()) {
         int here = next;
         return locate(regionKey, backoff)
@@ -577,7 +589,7 @@ public final class RegionCalls {
                     () -> placement.pd().scatter(List.of(region.id()), SCATTER_GROUP), backoff));
   }
 
-  /** Evicts a region from the cache. Must be called on the event loop. */
+  /** Invalidates a region in the cache. Must be called on the event loop. */
   public void invalidateRegion(Region region) {
     cache.invalidate(region);
   }

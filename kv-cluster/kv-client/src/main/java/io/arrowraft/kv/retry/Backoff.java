@@ -124,6 +124,11 @@ public final class Backoff {
     return stale;
   }
 
+  /** Returns whether this is a stale read of which no branch has had to back off. */
+  public boolean isFirstStaleAttempt() {
+    return stale && trace.waits().isEmpty();
+  }
+
   /** Returns the trace of the operation so far, across all its branches. */
   public OperationTrace trace() {
     return trace;

@@ -49,6 +49,18 @@ class RegionCacheTest {
   }
 
   @Test
+  void keepsInvalidatedRegionOnlyAsLastKnownUntilItIsReloaded() {
+    cache.add(region(1, 1, "a", "c"));
+    cache.invalidate(region(1, 1, "a", "c"));
+    assertThat(cache.cached(key("a"))).isEmpty();
+    assertThat(cache.cachedBelow(key("c"))).isEmpty();
+    assertThat(cache.lastKnown(key("a"))).isPresent();
+
+    cache.renew(described(1, 1, "a", "c"));
+    assertThat(cache.cached(key("a"))).isPresent();
+  }
+
+  @Test
   void placementDriverRegionReplacesOnlyCachedRegionsWithOlderEpoch() {
     cache.add(region(1, 3, "a", "e"));
     cache.renew(described(1, 4, "a", "c"));

@@ -15,6 +15,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.keyvalue.ChangeRange;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.simulation.fault.ZonePartition;
 import io.arrowraft.simulation.workload.SimulatedAdminClient;
 import io.arrowraft.simulation.world.SimulatedWorld;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -116,6 +118,34 @@ class ZoneFailureTest {
       run.isolate(lost);
       assertThat(run.longestWait(FAULT, affected::contains)).isLessThan(FAILOVER_MAX);
       assertThat(run.longestWait(writer -> !affected.contains(writer))).isLessThan(NO_PAUSE);
+    }
+  }
+
+  @Test
+  void servesStaleReadsInIsolatedZoneAfterOtherRequestsHaveFailed() {
+    for (Run run : runs()) {
+      int zone = (run.pdLeaderZone() + 1) % 3;
+      AsyncClient client = run.inZone(run.cluster.clients(), zone).client();
+      Bytes key = run.keyLedBy(run.inZone(run.cluster.stores(), run.pdLeaderZone()));
+      Supplier<CompletableFuture<?>> staleRead =
+          () ->
+              client
+                  .transactions()
+                  .staleSnapshot(Duration.ofMinutes(1), "")
+                  .thenCompose(snapshot -> snapshot.get(key));
+      run.paused = true;
+      run.await(staleRead.get());
+      run.world.runFor(Duration.ofSeconds(3));
+      SnapshotReader current = run.await(client.snapshot());
+      ZonePartition.LINK.begin(run.cluster, zone, (zone + 1) % 3);
+      ZonePartition.LINK.begin(run.cluster, zone, (zone + 2) % 3);
+
+      // This read tries every replica, and then invalidates the cached region.
+      current.get(key);
+      run.world.runFor(FAULT.multipliedBy(3));
+
+      assertThat(run.world.runUntil(staleRead.get()::isDone, NO_PAUSE)).isTrue();
+      run.await(staleRead.get());
     }
   }
 
