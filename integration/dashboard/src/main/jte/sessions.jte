@@ -3,7 +3,7 @@
 @param SqlPages.SessionsView view
 @template.sqlGaps(view.gaps())
 <section class="card">
-  <h2>Lock waits <small>${view.waitCount()}, oldest holder first</small></h2>
+  <h2>Lock waits <small>${view.waitCount()}, oldest holder first. To roll a holder back, run KILL with its session id on its server.</small></h2>
   @if(view.waits().isEmpty())
     <p class="empty">${view.gaps().empty("No transaction is waiting for a lock.")}</p>
   @else

@@ -24,14 +24,15 @@ public final class Dashboard {
     List<PageRoute> pages = new ArrayList<>();
     StoreHistory history = new StoreHistory(sources);
     history.start();
-    pages.add(new OverviewPage(sources, history).page());
+    SqlPages sql = new SqlPages(sources);
+    pages.add(new OverviewPage(sources, history, sql::lockWaits).page());
     pages.add(new StoresPage(sources, history).page());
 
     pages.add(new TopologyPage(sources, history).page());
     HeatMapPage heat = new HeatMapPage(sources);
     pages.add(heat.page());
     pages.addAll(new TablePages(sources, heat).pages());
-    pages.addAll(new SqlPages(sources).pages());
+    pages.addAll(sql.pages());
     pages.addAll(new ActivityPages(sources).pages());
 
     pages.add(new JobsPage(sources).page());

@@ -71,7 +71,7 @@ final class AllowedFields {
   /** The start of any other event, up to the name of a table or a rule, or a value that is text. */
   private static final Pattern EVENT_START =
       Pattern.compile(
-          "(Created|Altered|Dropped) table |(Set|Reset|Changed|Removed) [a-z.-]+( to (\\d[\\d.]*[a-zA-Z]{0,3}|true|false)\\.$)?");
+          "(Created|Altered|Dropped) table |(Set|Reset|Changed|Removed) [a-z.-]+(( to (\\d[\\d.]*[a-zA-Z]{0,3}|true|false))?( on store \\d+)?\\.$)?");
 
   private AllowedFields() {}
 

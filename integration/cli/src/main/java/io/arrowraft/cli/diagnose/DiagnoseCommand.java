@@ -6,7 +6,6 @@ import io.arrowraft.sql.config.SqlSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -85,9 +84,14 @@ public final class DiagnoseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (Files.exists(output)) {
+      throw new IllegalArgumentException(
+          output + " already exists. Choose another file with --output.");
+    }
+    // Fail now if the file cannot be created, but leave none behind if the command is interrupted.
+    Files.delete(Files.createFile(output));
     ExecutorService pool = Executors.newFixedThreadPool(CONCURRENT_NODES);
-    try (ZipOutputStream archive =
-        new ZipOutputStream(Files.newOutputStream(output, StandardOpenOption.CREATE_NEW))) {
+    try {
       collect(pool, "pd", pd.addresses(), this::member);
       members.removeAll(pd.addresses());
       collect(pool, "pd", List.copyOf(members), this::member);
@@ -102,12 +106,12 @@ public final class DiagnoseCommand implements Callable<Integer> {
           "sql",
           sqlServers.isEmpty() ? knownSqlServers : sqlServers,
           server -> server.addProcess().addSettings("/config/settings"));
-      return write(archive);
-    } catch (FileAlreadyExistsException exists) {
-      throw new IllegalArgumentException(
-          output + " already exists. Choose another file with --output.", exists);
     } finally {
       pool.shutdownNow();
+    }
+    try (ZipOutputStream archive =
+        new ZipOutputStream(Files.newOutputStream(output, StandardOpenOption.CREATE_NEW))) {
+      return write(archive);
     }
   }
 
@@ -119,6 +123,14 @@ public final class DiagnoseCommand implements Callable<Integer> {
             .distinct()
             .map(address -> new NodeReport(pd.tls(), kind, address))
             .toList();
+    if (!nodes.isEmpty()) {
+      // A frozen node takes 30 s to time out.
+      PrintWriter progress = spec.commandLine().getErr();
+      progress.printf(
+          "Collecting from %s (%s)%n",
+          nodes.stream().map(NodeReport::address).collect(Collectors.joining(", ")), kind);
+      progress.flush();
+    }
     nodes.stream()
         .map(node -> CompletableFuture.runAsync(() -> collector.accept(node), pool))
         .toList()

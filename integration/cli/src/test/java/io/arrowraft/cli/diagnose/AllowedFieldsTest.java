@@ -16,6 +16,7 @@ class AllowedFieldsTest {
           store   | Store 1 changed from Up to Down.         | Store 1 changed from Up to Down.
           ddl     | Altered table hr.pay: added column ssn.  | Altered table ?
           setting | Set schedule.leader-schedule-limit to 4. | Set schedule.leader-schedule-limit to 4.
+          setting | Set log.x to 2ms on store 4.             | Set log.x to 2ms on store 4.
           setting | Set schedule.primary-zone to secret.     | Set schedule.primary-zone?
           setting | Reset schedule.primary-zone.             | Reset schedule.primary-zone.
           setting | Changed rule/hr/pay.                     | Changed rule?

@@ -1,6 +1,7 @@
 package io.arrowraft.dashboard.overview;
 
 import io.arrowraft.catalog.BackupStatus;
+import io.arrowraft.catalog.activity.ClusterActivity;
 import io.arrowraft.dashboard.load.LoadInterval;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.overview.OverviewView.Problem;
@@ -13,6 +14,7 @@ import io.arrowraft.pd.http.RegionCounts;
 import io.arrowraft.pd.member.MemberCalls;
 import io.arrowraft.pd.settings.ClusterSettings;
 import io.arrowraft.pd.state.ServiceSafePointRecord;
+import io.arrowraft.proto.pd.SqlCollectResponse;
 import io.arrowraft.proto.store.MetricValue;
 import io.arrowraft.proto.store.ReadLoadResponse;
 import java.time.Duration;
@@ -32,6 +34,7 @@ final class ClusterProblems {
   private static final int SLOW_SCORE = 80;
   private static final long CLOCK_OFFSET_MILLIS = 500;
   private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
+  private static final Duration LOCK_WAIT = Duration.ofSeconds(10);
   private static final Duration BACKUP_AGE = Duration.ofDays(2);
   private static final Duration LOG_BACKUP_LAG = Duration.ofMinutes(5);
 
@@ -92,7 +95,7 @@ final class ClusterProblems {
         true,
         store -> !store.connected(),
         "No heartbeats arrive from %s.",
-        "Restart the process or restore its network. Replicas are rebuilt on other stores after "
+        "Restart the process or restore its network. If other stores can take its replicas, they are rebuilt after "
             + Formats.millis(cluster.config().downAfter().toMillis())
             + ". If the store is permanently lost, remove it with `arrowraft store drain`.");
     stores(
@@ -159,6 +162,29 @@ final class ClusterProblems {
               + String.join(" or ", critical)
               + ".",
           "The Topology page and `arrowraft ctl zone` show what would become unavailable.");
+    }
+  }
+
+  void checkSql(List<SqlCollectResponse.Entry> servers, List<ClusterActivity.Wait> waits) {
+    for (SqlCollectResponse.Entry entry : servers) {
+      if (!entry.getProblem().isEmpty()) {
+        add(
+            false,
+            "The SQL server at %s does not respond.".formatted(entry.getServer().getAddress()),
+            "Restart it, and check that the load balancer uses another server.");
+      }
+    }
+    long blocked =
+        waits.stream()
+            .map(wait -> wait.waiter().stateMillis())
+            .filter(millis -> millis != null && millis > LOCK_WAIT.toMillis())
+            .count();
+    if (blocked > 0) {
+      add(
+          false,
+          "Row locks block %s that began more than %d s ago."
+              .formatted(Formats.plural(blocked, "statement"), LOCK_WAIT.toSeconds()),
+          "The page Sessions and locks shows the holders. To roll one back, run `KILL` with its session id on its server.");
     }
   }
 

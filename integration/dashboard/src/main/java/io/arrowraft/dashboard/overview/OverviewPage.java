@@ -1,5 +1,6 @@
 package io.arrowraft.dashboard.overview;
 
+import io.arrowraft.catalog.activity.ClusterActivity;
 import io.arrowraft.dashboard.load.LoadInterval.Load;
 import io.arrowraft.dashboard.load.StoreHistory;
 import io.arrowraft.dashboard.page.PageRequest;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Builds the view of the Overview page. */
 public final class OverviewPage {
@@ -27,9 +29,14 @@ public final class OverviewPage {
 
   private final DashboardSources sources;
   private final StoreHistory history;
+  private final Supplier<CompletableFuture<List<ClusterActivity.Wait>>> lockWaits;
   private final CachedSource<List<MemberCalls.Health>> members;
 
-  public OverviewPage(DashboardSources sources, StoreHistory history) {
+  public OverviewPage(
+      DashboardSources sources,
+      StoreHistory history,
+      Supplier<CompletableFuture<List<ClusterActivity.Wait>>> lockWaits) {
+    this.lockWaits = lockWaits;
     this.sources = sources;
     this.history = history;
     this.members = sources.cached(Duration.ofSeconds(2), sources::members);
@@ -47,13 +54,15 @@ public final class OverviewPage {
     CompletableFuture<List<StoreHistory.Sample>> samples = history.samples();
     CompletableFuture<Observed<RecordedBackups>> backup = sources.backups();
     CompletableFuture<List<SqlCollectResponse.Entry>> sql = sources.sqlServers();
-    return CompletableFuture.allOf(cluster, health, sql, backup, samples)
+    CompletableFuture<List<ClusterActivity.Wait>> waits = lockWaits.get();
+    return CompletableFuture.allOf(cluster, health, sql, waits, backup, samples)
         .thenApply(
             all ->
                 view(
                     cluster.join(),
                     health.join(),
                     sql.join(),
+                    waits.join(),
                     backup.join(),
                     samples.join(),
                     minutes));
@@ -63,6 +72,7 @@ public final class OverviewPage {
       ClusterStatus cluster,
       List<MemberCalls.Health> health,
       List<SqlCollectResponse.Entry> sql,
+      List<ClusterActivity.Wait> waits,
       Observed<RecordedBackups> backup,
       List<StoreHistory.Sample> recorded,
       int minutes) {
@@ -72,6 +82,7 @@ public final class OverviewPage {
         backups.last().map(last -> Math.max(0, now - last.timestamp().physicalMillis()));
     ClusterProblems problems = new ClusterProblems(cluster, now);
     problems.checkMembers(health);
+    problems.checkSql(sql, waits);
     problems.checkZones(Topology.of(cluster, health, sql).criticalZones());
     problems.checkReports(history.latest(), ownCertificateExpiry());
     backupAge.ifPresent(problems::checkBackup);
@@ -130,7 +141,7 @@ public final class OverviewPage {
                 line.apply("Reads", Load::readP99Millis),
                 line.apply("Writes", Load::writeP99Millis))),
         new TimeChart(
-            "Rows scanned by queries per second",
+            "Rows scanned by pushed-down queries per second",
             "count",
             seconds,
             List.of(line.apply("Rows", Load::scannedRowsPerSecond))),

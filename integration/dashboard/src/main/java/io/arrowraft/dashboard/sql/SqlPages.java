@@ -127,6 +127,11 @@ public final class SqlPages {
         client -> new ActivityCollector(client, TIMEOUT).collect(request, locks));
   }
 
+  /** Returns the lock waits, with the sessions but without keys. */
+  public CompletableFuture<List<ClusterActivity.Wait>> lockWaits() {
+    return withLocks.get().thenApply(known -> known.orElse(NONE).waits(KeyLabels.NONE, false));
+  }
+
   public List<PageRoute> pages() {
     return List.of(
         PageRoute.of("/sql-servers", "SQL servers", "sqlServers.jte", request -> servers()),

@@ -17,6 +17,7 @@ import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.OptimisticTransaction;
@@ -64,6 +65,7 @@ final class CachingClusterStatistics implements ClusterStatistics {
    */
   private static final double DRIFT_MAX = 0.2;
 
+  private static final QueryTag ESTIMATE = new QueryTag(0, "planner:row estimate");
   private static final int ANALYZE_STREAMS = 8;
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration STALENESS_MAX = Duration.ofMinutes(1);
@@ -185,6 +187,7 @@ final class CachingClusterStatistics implements ClusterStatistics {
     try (TableReader reader =
         readers.open(
             new ReadRequest(plan, ranges, client.await(snapshot()).timestamp(), limits)
+                .withQuery(ESTIMATE)
                 .withRouting(isStale ? ReplicaRouting.STALE : ReplicaRouting.AUTO))) {
       long rows = 0;
       for (Optional<ReadBatch> batch = reader.next();

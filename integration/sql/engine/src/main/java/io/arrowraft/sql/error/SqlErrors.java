@@ -34,6 +34,9 @@ public final class SqlErrors {
       Pattern.compile(
           "\\[[A-Z][A-Z_0-9]*+(?:\\.[A-Z_0-9]++)*+] |(?<=\\.)\\s(?:(?!\\.\\s).){0,200}?(?:`try_|\\btry_\\w+\\(|\"?spark\\.sql\\.).*?(?:\\.(?=\\s|$)|$)");
 
+  private static final String FIND_LOCK_HOLDER =
+      "During a wait, information_schema.cluster_lock_waits shows the row and the session that holds its lock.";
+
   private SqlErrors() {}
 
   /**
@@ -180,7 +183,8 @@ public final class SqlErrors {
     // Some frameworks recognize a deadlock by MySQL's words.
     String message =
         (failure.code() == ErrorCode.DEADLOCK ? "Deadlock found when trying to get lock. " : "")
-            + failure.getMessage();
+            + failure.getMessage()
+            + (error == SqlError.LOCK_WAIT_TIMEOUT ? ". " + FIND_LOCK_HOLDER : "");
     // The remedies of the other errors are in their messages, or refer to the Java API.
     boolean addRemedy = error == SqlError.DEADLOCK || error == SqlError.CLUSTER_UNAVAILABLE;
     return new SqlException(
