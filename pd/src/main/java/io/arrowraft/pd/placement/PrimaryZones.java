@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The preferred zone for the leaders of each key range: that of its own, or else the cluster's. */
+/**
+ * The preferred zone for the leaders of each key range: the range's zone, or else the cluster's.
+ */
 public final class PrimaryZones {
   /** The primary zone of the region keys from {@code start} up to, and excluding, {@code end}. */
   public record Range(ByteString start, ByteString end, String zone) {}

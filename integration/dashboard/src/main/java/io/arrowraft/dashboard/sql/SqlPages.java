@@ -33,7 +33,7 @@ public final class SqlPages {
   private static final ClusterActivity NONE =
       new ClusterActivity(List.of(), GetLockWaitInfoResponse.getDefaultInstance(), List.of());
 
-  /** What is old or missing on a page. */
+  /** The outdated and missing data of a page. */
   public record Gaps(Observed.Staleness staleness, List<String> warnings) {
     /** Returns the text for an empty list, which means nothing if the data is incomplete. */
     public String empty(String ifComplete) {

@@ -46,7 +46,8 @@ public record Topology(
   }
 
   /**
-   * What is unavailable after a zone has failed, in addition to the nodes that are already down.
+   * The services and regions that are unavailable after a zone has failed, in addition to the nodes
+   * that are already down.
    *
    * @param regions the regions without a quorum, in key order
    */

@@ -27,7 +27,7 @@ public final class ConnectionBudget {
   private static final long STALL_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long SCAN_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
-  /** What a connection can buffer below the level of requests: one read of its socket. */
+  /** The bytes that a connection can buffer below the level of requests: one read of its socket. */
   private static final int CONNECTION_BYTES = 64 << 10;
 
   private static final int CONNECTIONS_MIN = 1_024;

@@ -51,7 +51,7 @@ final class Route {
   /** Consecutive successful probes after which a direct link counts as repaired. */
   private static final int REPAIR_PROBES = 3;
 
-  /** What the routes of one client share. */
+  /** The resources that the routes of one client share. */
   record Shared(RpcClient transport, ClusterNodes nodes, EventLoop loop, RandomGenerator random) {}
 
   /** A way to reach the node. Each change of the route creates a new instance. */

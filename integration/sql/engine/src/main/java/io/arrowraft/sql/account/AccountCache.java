@@ -54,7 +54,7 @@ final class AccountCache implements AutoCloseable {
           });
   private volatile State state;
 
-  /** What the refreshes have been unable to do, and since when; null if the latest succeeded. */
+  /** The step at which the refreshes fail, and since when; null if the latest succeeded. */
   private volatile Attempt attempt;
 
   /** Confined to the refreshing thread. */

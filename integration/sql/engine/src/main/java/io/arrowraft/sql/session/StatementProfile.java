@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What {@code EXPLAIN ANALYZE} keeps of one attempt of its statement. The keys are plans.
+ * The measurements of one attempt of a statement, for {@code EXPLAIN ANALYZE}. The keys are plans.
  *
  * @param trees the compiled operators, which are not shared with other statements
  * @param routes returns the lines of each query that has started, once it has ended

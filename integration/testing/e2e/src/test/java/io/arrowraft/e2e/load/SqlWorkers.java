@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Threads that repeat a transaction through SQL servers, with Connector/J. They continue after the
- * errors that the manual tells applications to handle, and fail after any other.
+ * errors that applications must handle, and fail after any other.
  */
 public final class SqlWorkers implements AutoCloseable {
   private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(3);
