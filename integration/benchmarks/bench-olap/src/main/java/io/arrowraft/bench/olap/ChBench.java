@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -218,7 +219,11 @@ public final class ChBench implements Callable<Integer> {
     try (StoreProcesses stores = new StoreProcesses(data.resolve(LOADED_CLUSTER), port)) {
       stores.start();
       ChDatabase database = ChDatabase.arrowraft(stores.startSqlServer());
-      database.connect().close(); // creates the namespace
+      try (Connection connection = database.connect();
+          Statement statement = connection.createStatement()) {
+        // With MySQL's default collation, LIKE would select other rows than on PostgreSQL.
+        statement.execute("ALTER DATABASE " + ChDatabase.NAMESPACE + " COLLATE utf8mb4_0900_bin");
+      }
       driver.load(database.driverOptions());
     }
   }

@@ -24,7 +24,10 @@ final class SqlEngineTarget implements SqlTarget, AutoCloseable {
   SqlEngineTarget(String pdAddress, Dialect dialect) {
     engine =
         SqlEngine.start(
-            SqlSettings.fixed().with(SqlSettings.PD_ENDPOINTS, List.of(pdAddress)),
+            SqlSettings.fixed()
+                .with(SqlSettings.PD_ENDPOINTS, List.of(pdAddress))
+                // Warnings would interleave with the table of results.
+                .with(SqlSettings.SLOW_LOG_THRESHOLD, Duration.ofHours(1)),
             new SimpleMeterRegistry());
     session = engine.open(SqlAccounts.internalUser(), dialect, "benchmark", () -> {});
     session.use(TpchTables.NAMESPACE);
