@@ -112,12 +112,14 @@ public final class SqlPages {
   private final CachedSource<ClusterActivity> recent;
   private final CachedSource<ClusterActivity> sinceStart;
   private final CachedSource<ClusterActivity> withLocks;
+  private final CachedSource<ClusterActivity> onlyLocks;
 
   public SqlPages(DashboardSources sources) {
     this.sources = sources;
     this.recent = source(Period.RECENT, false);
     this.sinceStart = source(Period.SINCE_START, false);
     this.withLocks = source(Period.SINCE_START, true);
+    this.onlyLocks = source(Period.NONE, true);
   }
 
   private CachedSource<ClusterActivity> source(Period period, boolean locks) {
@@ -129,7 +131,7 @@ public final class SqlPages {
 
   /** Returns the lock waits, with the sessions but without keys. */
   public CompletableFuture<List<ClusterActivity.Wait>> lockWaits() {
-    return withLocks.get().thenApply(known -> known.orElse(NONE).waits(KeyLabels.NONE, false));
+    return onlyLocks.get().thenApply(known -> known.orElse(NONE).waits(KeyLabels.NONE, false));
   }
 
   public List<PageRoute> pages() {

@@ -126,7 +126,7 @@ public final class Backoff {
 
   /** Returns whether this is a stale read of which no branch has had to back off. */
   public boolean isFirstStaleAttempt() {
-    return stale && trace.waits().isEmpty();
+    return stale && !trace.hasWaited();
   }
 
   /** Returns the trace of the operation so far, across all its branches. */

@@ -71,6 +71,10 @@ public final class OperationTrace {
     return joined.toString();
   }
 
+  boolean hasWaited() {
+    return !waits.isEmpty();
+  }
+
   public Duration waited() {
     return Duration.ofNanos(waitedNanos);
   }

@@ -114,7 +114,7 @@ final class NamespaceNetwork implements AutoCloseable {
     return List.of("ip", "netns", "exec", space(node));
   }
 
-  /** Delays all packets between nodes, but not those of the test process, from now on. */
+  /** Delays all later packets between nodes. Traffic with the test process is not delayed. */
   void delay(Duration oneWay) throws IOException {
     Path script = Path.of("src/test/resources/delay-packets.py");
     List<String> command = new ArrayList<>(List.of("python3", script.toString()));

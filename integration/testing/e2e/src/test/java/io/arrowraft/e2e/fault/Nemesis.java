@@ -22,7 +22,7 @@ final class Nemesis {
     CLOCK
   }
 
-  /** A fault that has been injected and repaired. The times are those of {@code nanoTime}. */
+  /** A fault that has been injected and repaired. Its times are from {@code System.nanoTime}. */
   record Period(Kind kind, String name, long start, long end) {}
 
   private record Fault(Kind kind, String name, Runnable inject, Runnable repair) {}

@@ -29,7 +29,7 @@ final class ThroughputPlot {
   }
 
   /**
-   * Returns an SVG document. All times are those of {@code nanoTime}.
+   * Returns an SVG document. All times are values of {@code System.nanoTime}.
    *
    * @param commits the times of the commits through each zone's SQL server
    */
