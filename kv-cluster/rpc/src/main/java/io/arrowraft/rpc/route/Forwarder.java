@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -39,10 +38,7 @@ public final class Forwarder {
   /** The timeout of a unary call whose caller has set none. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
-  /** Limits the requests that wait here for a slow target. */
-  private static final int REQUEST_BYTES_MAX = 64 << 20;
-
-  private final Semaphore requestBytes = new Semaphore(REQUEST_BYTES_MAX);
+  private final ForwardingQuota quota = new ForwardingQuota();
   private final RpcClient transport;
   private final ClusterNodes nodes;
   private final TimeSource time;
@@ -140,16 +136,10 @@ public final class Forwarder {
 
   private <Q, R> CompletableFuture<R> forward(
       String target, RpcMethod<Q, R> method, Q request, RpcCall call) {
-    int bytes = ((Message) request).getSerializedSize();
-    if (!requestBytes.tryAcquire(bytes)) {
-      throw new RpcException(
-          RpcStatus.UNAVAILABLE,
-          "This node is already forwarding %d MiB of requests. Retry later."
-              .formatted(REQUEST_BYTES_MAX >> 20));
-    }
+    Runnable release = quota.acquire(call, ((Message) request).getSerializedSize());
     CompletableFuture<R> sent =
         onBehalfOf(call).call(target, method, request, timeout(call).orElse(DEFAULT_TIMEOUT));
-    sent.whenComplete((response, failure) -> requestBytes.release(bytes));
+    sent.whenComplete((response, failure) -> release.run());
     call.onCancel(() -> sent.cancel(false));
     return sent.exceptionallyCompose(
         failure ->
@@ -159,6 +149,7 @@ public final class Forwarder {
 
   private <Q, R> RpcReceiver<Q> forward(
       String target, RpcMethod<Q, R> method, RpcStream<R> caller, RpcCall call) {
+    Runnable release = quota.acquire(call, 0);
     Side<R, Q> fromTarget = new Side<>();
     Side<Q, R> fromCaller = new Side<>();
     fromCaller.join(caller, fromTarget);
@@ -168,6 +159,7 @@ public final class Forwarder {
     fromTarget.join(stream, fromCaller);
     fromTarget.requestNext();
     fromCaller.requestNext();
+    call.onEnd(release);
     return fromCaller;
   }
 

@@ -149,6 +149,29 @@ class ForwardingTest {
     assertThat(broken.ended.join().outcomeUnknown()).isTrue();
   }
 
+  @Test
+  void limitsTheOpenStreamsOfOneHostUntilOneEnds() {
+    String target = serve("target").address();
+    String hop = serve("hop").address();
+    RpcClient client = client(Role.CLIENT, Map.of(HOST, target));
+    Collector last = null;
+    RpcStream<TsoRequest> stream = null;
+    for (int open = 0; open < 256; open++) {
+      last = new Collector();
+      stream = client.open(hop, ECHO, Duration.ZERO, last);
+      stream.request(2);
+      stream.send(TsoRequest.getDefaultInstance());
+      last.responded.join();
+    }
+
+    assertThatThrownBy(() -> who(client(Role.CLIENT, Map.of(HOST, target)), hop))
+        .hasMessageContaining("already forwarding 256 calls");
+
+    stream.complete();
+    assertThat(last.ended.join()).isNull();
+    assertThat(who(client, hop)).startsWith("target");
+  }
+
   /** gRPC reports the readiness of a call differently for each kind of stream. */
   @ParameterizedTest
   @EnumSource(names = "UNARY", mode = EnumSource.Mode.EXCLUDE)
