@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -18,6 +19,10 @@ final class Statuses {
    */
   private static final int DESCRIPTION_BYTES_MAX = 4 << 10;
 
+  /** The system call and the repeated address that Netty adds to the reason of a failure. */
+  private static final Pattern SOCKET_DETAILS =
+      Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: |: \\S*/\\S+:\\d+$");
+
   private Statuses() {}
 
   static RpcException toException(Status status, String where) {
@@ -25,14 +30,27 @@ final class Statuses {
     if (tls.isPresent()) {
       return tlsException(status, where, tls.get());
     }
-    String detail = status.getDescription() == null ? "" : ": " + status.getDescription();
-    String cause = status.getCause() == null ? "" : " (" + status.getCause().getMessage() + ")";
-    String message = where + detail + cause;
+    String message = where + describe(status);
     // Only failures in the local transport have a cause. A status from the server has none.
     return status.getCause() instanceof ConnectException
             || status.getCause() instanceof NoRouteToHostException
         ? RpcException.unreached(message, status.getCause())
         : new RpcException(RpcStatus.ofCode(status.getCode().value()), message, status.getCause());
+  }
+
+  private static String describe(Status status) {
+    String description = status.getDescription();
+    String cause =
+        status.getCause() == null
+            ? null
+            : SOCKET_DETAILS.matcher(String.valueOf(status.getCause().getMessage())).replaceAll("");
+    if (description == null || description.equals("io exception")) {
+      return cause == null ? "" : ": " + cause;
+    }
+    if (description.contains("CallOptions deadline")) {
+      return ": no response before the deadline";
+    }
+    return ": " + description + (cause == null ? "" : " (" + cause + ")");
   }
 
   private static Optional<SSLException> tlsFailure(Throwable cause) {

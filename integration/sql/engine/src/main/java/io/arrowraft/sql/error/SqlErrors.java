@@ -34,8 +34,10 @@ public final class SqlErrors {
       Pattern.compile(
           "\\[[A-Z][A-Z_0-9]*+(?:\\.[A-Z_0-9]++)*+] |(?<=\\.)\\s(?:(?!\\.\\s).){0,200}?(?:`try_|\\btry_\\w+\\(|\"?spark\\.sql\\.).*?(?:\\.(?=\\s|$)|$)");
 
-  private static final String FIND_LOCK_HOLDER =
-      "During a wait, information_schema.cluster_lock_waits shows the row and the session that holds its lock.";
+  // Frameworks such as Laravel decide to retry by the first sentence, which is MySQL's.
+  private static final String DEADLOCK = "Deadlock found when trying to get lock";
+  private static final String LOCK_WAIT_TIMEOUT =
+      "Lock wait timeout exceeded; try restarting transaction. During a wait, information_schema.cluster_lock_waits shows the row and the session that holds its lock.";
 
   private SqlErrors() {}
 
@@ -180,16 +182,17 @@ public final class SqlErrors {
                   ? SqlError.CLUSTER_UNAVAILABLE
                   : SqlError.INVALID_ARGUMENT;
         };
-    // Some frameworks recognize a deadlock by MySQL's words.
-    String message =
-        (failure.code() == ErrorCode.DEADLOCK ? "Deadlock found when trying to get lock. " : "")
-            + failure.getMessage()
-            + (error == SqlError.LOCK_WAIT_TIMEOUT ? ". " + FIND_LOCK_HOLDER : "");
+    if (error == SqlError.LOCK_WAIT_TIMEOUT) {
+      return new SqlException(error, LOCK_WAIT_TIMEOUT, failure);
+    }
+    String summary = failure.code() == ErrorCode.DEADLOCK ? DEADLOCK : null;
+    String message = (summary == null ? "" : summary + ". ") + failure.getMessage();
     // The remedies of the other errors are in their messages, or refer to the Java API.
     boolean addRemedy = error == SqlError.DEADLOCK || error == SqlError.CLUSTER_UNAVAILABLE;
     return new SqlException(
         error,
         message + (message.endsWith(".") ? "" : ".") + (addRemedy ? " " + failure.remedy() : ""),
+        summary,
         failure);
   }
 

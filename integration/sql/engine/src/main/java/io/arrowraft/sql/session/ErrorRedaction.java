@@ -18,6 +18,7 @@ public final class ErrorRedaction {
   private static final Set<SqlError> WITHOUT_VALUES =
       EnumSet.of(
           SqlError.STATEMENT_TIMEOUT,
+          SqlError.LOCK_WAIT_TIMEOUT,
           SqlError.INTERRUPTED,
           SqlError.SESSION_CLOSED,
           SqlError.MEMORY_LIMIT,
@@ -29,7 +30,6 @@ public final class ErrorRedaction {
   private static final Set<SqlError> OF_THE_CLUSTER =
       EnumSet.of(
           SqlError.DEADLOCK,
-          SqlError.LOCK_WAIT_TIMEOUT,
           SqlError.LOCK_NOT_AVAILABLE,
           SqlError.COMMIT_OUTCOME_UNKNOWN,
           SqlError.CLUSTER_UNAVAILABLE);
@@ -82,7 +82,6 @@ public final class ErrorRedaction {
         .orElse(
             switch (error.error()) {
               case DEADLOCK -> "The transaction was rolled back";
-              case LOCK_WAIT_TIMEOUT -> "Timed out waiting for a lock";
               case LOCK_NOT_AVAILABLE -> "Could not acquire a lock without waiting";
               case COMMIT_OUTCOME_UNKNOWN -> "The outcome of the commit is unknown";
               case CLUSTER_UNAVAILABLE -> "The cluster is unavailable or overloaded";

@@ -118,7 +118,7 @@ final class HiddenValuesTest {
       root.run("BEGIN", "UPDATE c SET s = 5");
       user.run("SET innodb_lock_wait_timeout = 1");
       assertThat(user.fails(SqlError.LOCK_WAIT_TIMEOUT, "UPDATE p SET id = 2"))
-          .startsWith("Timed out waiting for a lock (LOCK_WAIT_TIMEOUT). Retry");
+          .matches("Lock wait timeout exceeded; try restarting transaction\\.\\D+");
     }
   }
 }
