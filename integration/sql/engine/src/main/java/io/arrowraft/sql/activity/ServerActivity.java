@@ -17,7 +17,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,12 @@ public final class ServerActivity implements AutoCloseable {
 
   /** The limit for each of the two lists of a report, which keeps it within the protocol's. */
   private static final int LIST_BYTES_MAX = 1_000_000;
+
+  private record Contents(SqlReportRequest request, boolean withLocks) {}
+
+  /** The placement driver runs only a few collections at a time, for all servers together. */
+  private final Map<Contents, SharedCollection<ClusterActivity>> collections =
+      new ConcurrentHashMap<>();
 
   private final KvClient client;
   private final StatementStatistics statistics;
@@ -117,10 +125,19 @@ public final class ServerActivity implements AutoCloseable {
             });
   }
 
-  /** Collects the activity of the whole cluster. It takes at most three times {@link #TIMEOUT}. */
+  /** Collects the activity of the whole cluster. It takes at most six times {@link #TIMEOUT}. */
   public CompletableFuture<ClusterActivity> collect(SqlReportRequest request, boolean withLocks) {
+    return collections
+        .computeIfAbsent(
+            new Contents(request, withLocks),
+            contents -> new SharedCollection<>(() -> start(contents), reporter))
+        .next();
+  }
+
+  private CompletableFuture<ClusterActivity> start(Contents contents) {
     return new ActivityCollector(client, TIMEOUT)
-        .collect(request, withLocks, info(), () -> report(request));
+        .collect(
+            contents.request(), contents.withLocks(), info(), () -> report(contents.request()));
   }
 
   private SqlServerInfo info() {
