@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs slow requests with a breakdown of their latency, and keeps the most recent ones in memory.
- * All slow requests are counted, but only a few per second are logged. Keys and values are never
+ * All slow requests are counted, but only a few per second are logged. A request that is slow only
+ * because it waited for a lock is kept, but neither counted nor logged. Keys and values are never
  * logged. Thread-safe.
  */
 public final class SlowLog {
@@ -59,10 +60,11 @@ public final class SlowLog {
   private final RequestLatencies writes = new RequestLatencies();
   private final LogLineRateLimiter entries;
 
-  // Oldest first, and guarded by this object. The tasks of one large query would otherwise evict
-  // all other requests.
+  // Oldest first, and guarded by this object. The tasks of one large query, or the requests that a
+  // blocked transaction repeats every second, would otherwise evict all other requests.
   private final Deque<SlowRequest> requests = new ArrayDeque<>();
   private final Deque<SlowRequest> tasks = new ArrayDeque<>();
+  private final Deque<SlowRequest> lockWaits = new ArrayDeque<>();
 
   /**
    * Creates the slow log.
@@ -77,7 +79,7 @@ public final class SlowLog {
     this.slow =
         Counter.builder("arrowraft_server_slow_requests_total")
             .description(
-                "Requests other than coprocessor plans that took longer than slow-log-threshold")
+                "Requests other than coprocessor plans that took longer than slow-log-threshold, excluding lock waits")
             .register(meters);
   }
 
@@ -141,11 +143,16 @@ public final class SlowLog {
               latencies.record(total);
             }
             if (isSlow(total)) {
-              slow.increment();
-              if (entries.take().isPresent()) {
+              boolean onlyWaited = !isSlow(total - times.breakdown().lock());
+              if (!onlyWaited) {
+                slow.increment();
+              }
+              if (onlyWaited || entries.take().isPresent()) {
                 String outcome = failure == null ? outcomeOf((Message) value) : outcomeOf(failure);
                 keep(
-                    requests, describe(method, (Message) request, call, times).setOutcome(outcome));
+                    onlyWaited ? lockWaits : requests,
+                    describe(method, (Message) request, call, times).setOutcome(outcome),
+                    !onlyWaited);
               }
             }
           });
@@ -162,7 +169,7 @@ public final class SlowLog {
    * region may well take seconds.
    */
   public void recordTask(SlowRequest.Builder task) {
-    keep(tasks, task);
+    keep(tasks, task, true);
   }
 
   /**
@@ -206,7 +213,7 @@ public final class SlowLog {
         .setStorageNs(spent.storage());
   }
 
-  private void keep(Deque<SlowRequest> ring, SlowRequest.Builder entry) {
+  private void keep(Deque<SlowRequest> ring, SlowRequest.Builder entry, boolean logged) {
     SlowRequest request = entry.setEndMs(time.wallMillis()).build();
     synchronized (this) {
       if (ring.size() == KEPT_MAX) {
@@ -214,14 +221,16 @@ public final class SlowLog {
       }
       ring.addLast(request);
     }
-    lines.take().ifPresent(suppressed -> log(request, suppressed));
+    if (logged) {
+      lines.take().ifPresent(suppressed -> log(request, suppressed));
+    }
   }
 
   /** Returns the most recent slow requests, with or without their keys. */
   public ListSlowRequestsResponse list(boolean withKeys) {
     List<SlowRequest> kept;
     synchronized (this) {
-      kept = Stream.concat(requests.stream(), tasks.stream()).toList();
+      kept = Stream.of(requests, tasks, lockWaits).flatMap(Deque::stream).toList();
     }
     ListSlowRequestsResponse.Builder response =
         ListSlowRequestsResponse.newBuilder().setThresholdMs(threshold.toMillis());

@@ -75,6 +75,16 @@ class SlowLogTest {
   }
 
   @Test
+  void listsRequestThatOnlyWaitedForALockWithoutCountingIt() {
+    call();
+    waitForLock(Duration.ofSeconds(1).toNanos());
+    response.complete(RawGetResponse.getDefaultInstance());
+
+    assertThat(slow()).isZero();
+    assertThat(log.list(true).getRequestsList()).hasSize(1);
+  }
+
+  @Test
   void dividesLatencyIntoQueueLocksRaftAndStorage() {
     call();
     advance(Duration.ofNanos(1));
