@@ -72,6 +72,13 @@
 
   <profiles>
     <profile>
+      <id>nightly</id>
+      <properties>
+        <!-- Long simulations are limited by the CPU, so they benefit from C2. -->
+        <test.jvm.compiler/>
+      </properties>
+    </profile>
+    <profile>
       <!-- Measures the code coverage of simulation seeds. Used by the script `coverage`. -->
       <id>coverage</id>
       <properties>
