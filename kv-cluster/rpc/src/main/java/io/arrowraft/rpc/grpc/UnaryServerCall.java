@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import io.arrowraft.proto.route.RoutesGrpc;
 import io.arrowraft.rpc.grpc.RequestMarshaller.Parsed;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.TimeSource;
@@ -14,6 +15,8 @@ import java.util.concurrent.CompletionStage;
 
 /** Adapts an {@code RpcService.UnaryHandler} to a gRPC server call handler for one unary method. */
 final class UnaryServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
+  private static final String PROBE = RoutesGrpc.getProbeMethod().getFullMethodName();
+
   private final RpcService.UnaryHandler<Q, R> handler;
   private final TimeSource time;
   private final IoThreads ioThreads;
@@ -49,7 +52,12 @@ final class UnaryServerCall<Q, R> implements ServerCallHandler<Parsed<Q>, R> {
               new Metadata());
           return;
         }
-        ioThreads.current().serve(this::serve);
+        // A probe that waited behind the requests would make a busy node appear to be unreachable.
+        if (call.getMethodDescriptor().getFullMethodName().equals(PROBE)) {
+          serve();
+        } else {
+          ioThreads.current().serve(this::serve);
+        }
       }
 
       private void serve() {

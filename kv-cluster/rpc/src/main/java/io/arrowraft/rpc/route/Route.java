@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -102,6 +104,10 @@ final class Route {
   private final Shared shared;
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Map<CompletableFuture<?>, Abortable> abortable = new LinkedHashMap<>();
+
+  /** The hops with a pending probe. It is cleared every second, in case a probe was lost. */
+  private final Set<String> probing = new TreeSet<>();
+
   private volatile Path path;
   private volatile boolean used;
   private volatile boolean unresponsive;
@@ -189,7 +195,10 @@ final class Route {
     }
     Path silent = path;
     silent.expectsResponse = true;
-    probe(silent);
+    if (silentTicks % SLOW_PROBE_TICKS == 0) {
+      probing.clear();
+    }
+    probeUnlessPending(silent);
     if (++silentTicks < DETOUR_TICKS - 1) {
       return;
     }
@@ -217,7 +226,7 @@ final class Route {
     Path silent = path;
     Path other = new Path(hop);
     if (!hop.equals(silent.hop)) {
-      probe(other)
+      probeUnlessPending(other)
           .thenAccept(
               success -> {
                 if (success
@@ -241,6 +250,13 @@ final class Route {
                 abort(Abortable::endless, "the direct route is available again");
               }
             });
+  }
+
+  /** Probes that pile up at a slow node would take the CPU time that its requests need. */
+  private CompletableFuture<Boolean> probeUnlessPending(Path probed) {
+    return probing.add(probed.hop)
+        ? probe(probed).whenComplete((success, failure) -> probing.remove(probed.hop))
+        : CompletableFuture.completedFuture(false);
   }
 
   /** Completes on the event loop with whether the node has responded on a path. */

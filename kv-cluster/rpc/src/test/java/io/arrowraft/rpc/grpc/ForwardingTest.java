@@ -11,6 +11,9 @@ import io.arrowraft.proto.pdpb.PutStoreRequest;
 import io.arrowraft.proto.pdpb.PutStoreResponse;
 import io.arrowraft.proto.pdpb.TsoRequest;
 import io.arrowraft.proto.pdpb.TsoResponse;
+import io.arrowraft.proto.route.ProbeRequest;
+import io.arrowraft.proto.route.ProbeResponse;
+import io.arrowraft.proto.route.RoutesGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.rpc.route.ClusterNodes;
@@ -39,7 +42,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,6 +68,7 @@ class ForwardingTest {
   private final List<String> nodes = new CopyOnWriteArrayList<>();
   private final AtomicInteger executed = new AtomicInteger();
   private RpcMethod<TsoRequest, TsoResponse> echo = ECHO;
+  private volatile Duration cost = Duration.ZERO;
 
   @BeforeAll
   static void createCertificates(@TempDir Path directory) throws IOException {
@@ -172,6 +178,29 @@ class ForwardingTest {
     assertThat(who(client, hop)).startsWith("target");
   }
 
+  @Test
+  void probeOvertakesQueuedRequests() {
+    String target = serve("target").address();
+    RpcClient client = client(Role.CLIENT, Map.of());
+    who(client, target);
+    cost = Duration.ofMillis(5);
+
+    List<CompletableFuture<GetMembersResponse>> queued =
+        Stream.generate(
+                () -> client.call(target, WHO, GetMembersRequest.getDefaultInstance(), TIMEOUT))
+            .limit(200)
+            .toList();
+    RpcMethod<ProbeRequest, ProbeResponse> probe = RpcMethods.of(RoutesGrpc.getProbeMethod());
+    CompletableFuture<Boolean> overtook =
+        client
+            .call(target, probe, ProbeRequest.getDefaultInstance(), TIMEOUT)
+            .thenApply(response -> !queued.get(199).isDone());
+
+    assertThat(overtook.join()).isTrue();
+    cost = Duration.ZERO;
+    queued.forEach(CompletableFuture::join);
+  }
+
   /** gRPC reports the readiness of a call differently for each kind of stream. */
   @ParameterizedTest
   @EnumSource(names = "UNARY", mode = EnumSource.Mode.EXCLUDE)
@@ -220,6 +249,7 @@ class ForwardingTest {
                 WHO,
                 (request, call) -> {
                   executed.incrementAndGet();
+                  LockSupport.parkNanos(cost.toNanos());
                   String who =
                       "%s: %s as %s"
                           .formatted(name, call.caller().certificate(), call.caller().role());

@@ -7,6 +7,8 @@ import io.arrowraft.proto.pdpb.GetMembersResponse;
 import io.arrowraft.proto.pdpb.PDGrpc;
 import io.arrowraft.proto.pdpb.RegionHeartbeatRequest;
 import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
+import io.arrowraft.proto.route.ProbeResponse;
+import io.arrowraft.proto.route.RoutesGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.rpc.route.ClusterNodes;
 import io.arrowraft.rpc.route.Forwarder;
@@ -39,6 +41,7 @@ class SlowNodeTest {
   private final SimulatedNode client = world.newNode("client");
   private final SimulatedNode server = world.newNode("server");
   private RoutedRpcClient routed;
+  private int probes;
 
   @BeforeEach
   void start() {
@@ -58,7 +61,10 @@ class SlowNodeTest {
     Forwarder forwarder =
         new Forwarder(
             world.network().client(server), nodes, environment.time(), environment.meters());
-    world.network().servers(server).bind("server", 1, forwarder.serve(List.of(service)));
+    world
+        .network()
+        .servers(server)
+        .bind("server", 1, countingProbes(forwarder.serve(List.of(service))));
     routed =
         new RoutedRpcClient(
             world.network().client(client),
@@ -94,6 +100,32 @@ class SlowNodeTest {
     } while (call.isCompletedExceptionally() && attempts < 10);
 
     assertThat(call).isCompleted();
+  }
+
+  @Test
+  void probesPausedNodeOncePerSecond() {
+    server.pause(Duration.ofSeconds(3));
+
+    assertThat(routed.call(ADDRESS, CALL, GetMembersRequest.getDefaultInstance(), TIMEOUT))
+        .isNotDone();
+    world.runFor(TIMEOUT);
+
+    assertThat(probes).isBetween(1, 4);
+  }
+
+  private List<RpcService> countingProbes(List<RpcService> services) {
+    RpcService counting =
+        RpcService.named(RoutesGrpc.SERVICE_NAME)
+            .unary(
+                RpcMethods.of(RoutesGrpc.getProbeMethod()),
+                (request, call) -> {
+                  probes++;
+                  return CompletableFuture.completedFuture(ProbeResponse.getDefaultInstance());
+                })
+            .build();
+    return services.stream()
+        .map(each -> each.name().equals(counting.name()) ? counting : each)
+        .toList();
   }
 
   private static final class Failures<T> implements RpcReceiver<T> {
