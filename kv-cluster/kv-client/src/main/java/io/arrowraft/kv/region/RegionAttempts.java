@@ -162,6 +162,9 @@ final class RegionAttempts<Q, R> {
       return;
     }
     if (asReplica) {
+      if (!isStale() && (error.get().hasNotLeader() || error.get().hasReadIndexNotReady())) {
+        sender.replicas().avoid(target);
+      }
       fallBackToLeader(describe(error.get()));
       return;
     }
@@ -253,6 +256,9 @@ final class RegionAttempts<Q, R> {
     } else if (asReplica && (rpc.isUnreached() || rpc.outcomeUnknown())) {
       if (rpc.status() == RpcStatus.UNAVAILABLE) {
         sender.stores().invalidate(target.getStoreId());
+      }
+      if (rpc.status() == RpcStatus.DEADLINE_EXCEEDED) {
+        sender.replicas().avoid(target);
       }
       fallBackToLeader(reason);
     } else if (rpc.isUnreached()) {

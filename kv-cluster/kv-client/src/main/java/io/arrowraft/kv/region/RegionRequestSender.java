@@ -56,7 +56,7 @@ final class RegionRequestSender {
     this.routes = routes;
     this.cache = cache;
     this.stores = new StoreAddressCache(loop, placement.pd());
-    this.replicas = new ReplicaChoice(options.reads(), options.zone(), stores);
+    this.replicas = new ReplicaChoice(options.reads(), options.zone(), stores, environment.time());
     this.placement = placement;
     this.options = options;
     this.time = environment.time();

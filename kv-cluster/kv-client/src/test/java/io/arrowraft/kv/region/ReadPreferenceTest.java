@@ -11,6 +11,7 @@ import io.arrowraft.kv.fake.FakeCluster.Fault;
 import io.arrowraft.kv.fake.VirtualWorld;
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.errorpb.ReadIndexNotReady;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ReadPreferenceTest {
@@ -71,6 +72,23 @@ class ReadPreferenceTest {
 
     assertThat(read(client)).isEqualTo(value());
     assertThat(cluster.replicaReads()).isEmpty();
+  }
+
+  @Test
+  void avoidsReplicaWithoutReadIndexForAWhile() {
+    KvClient client = nearest("z3");
+    write(client);
+    cluster.regionError(
+        "RawGet",
+        Error.newBuilder().setReadIndexNotReady(ReadIndexNotReady.getDefaultInstance()).build());
+
+    read(client);
+    read(client);
+    assertThat(cluster.replicaReads()).isEmpty();
+
+    world.advance(Duration.ofSeconds(11));
+    read(client);
+    assertThat(cluster.replicaReads()).containsExactly(3L);
   }
 
   @Test
