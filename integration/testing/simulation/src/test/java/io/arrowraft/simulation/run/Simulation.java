@@ -94,6 +94,9 @@ public final class Simulation {
   /** Time within which operations must succeed during a partition, including their conflicts. */
   private static final Duration PARTITION_WAIT_MAX = Duration.ofSeconds(15);
 
+  /** A distributed write with many abandoned attempts takes hundreds of sequential round trips. */
+  private static final Duration DISTRIBUTED_WAIT_MAX = Duration.ofSeconds(45);
+
   /**
    * The workloads that use only the client, which routes around failed links, and change no schema.
    */
@@ -296,6 +299,7 @@ public final class Simulation {
   private void partitionPhase() {
     String partition = faults.partitionZones();
     Map<String, List<CompletableFuture<Void>>> operations = new LinkedHashMap<>();
+    Map<String, List<CompletableFuture<Void>>> distributed = new LinkedHashMap<>();
     List<Workload> probes = new ArrayList<>(List.of(new TimestampWorkload()));
     workloads.stream().filter(each -> DURING_PARTITION.contains(each.name())).forEach(probes::add);
     for (SimulatedClientMachine client : cluster.clients()) {
@@ -303,17 +307,22 @@ public final class Simulation {
         String what =
             "%s by %s during %s".formatted(workload.name(), client.node().name(), partition);
         RandomGenerator random = world.newGenerator(what);
-        operations.put(what, retryUntilSuccess(() -> workload.operate(client.client(), random)));
+        (workload instanceof DistributedWriteWorkload ? distributed : operations)
+            .put(what, retryUntilSuccess(() -> workload.operate(client.client(), random)));
       }
     }
+    awaitAll(operations, PARTITION_WAIT_MAX);
+    awaitAll(distributed, DISTRIBUTED_WAIT_MAX);
+  }
+
+  private void awaitAll(Map<String, List<CompletableFuture<Void>>> operations, Duration limit) {
     world.runUntil(
         () -> hasViolations() || operations.values().stream().allMatch(Simulation::succeeded),
-        PARTITION_WAIT_MAX);
+        limit);
     operations.forEach(
         (what, attempts) -> {
           if (!succeeded(attempts)) {
-            violations.add(
-                new Violation("liveness", what + " did not complete within " + PARTITION_WAIT_MAX));
+            violations.add(new Violation("liveness", what + " did not complete within " + limit));
             reportLastFailure(what, attempts);
           }
         });
