@@ -5,12 +5,14 @@ import io.arrowraft.runtime.rpc.RpcException;
 import io.arrowraft.runtime.rpc.RpcStatus;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Limits the calls that a node is forwarding. All callers share its connection to a target, which
  * carries 1,024 calls, so each client host gets only a part. Thread-safe.
  */
 final class ForwardingQuota {
+  private static final Pattern PORT = Pattern.compile(":\\d+$");
   private static final int CALLS_PER_HOST_MAX = 256;
 
   /** Limits the requests that wait for a slow target. One host may use half. */
@@ -31,7 +33,7 @@ final class ForwardingQuota {
    * @throws RpcException with status {@code UNAVAILABLE} if a limit is reached
    */
   synchronized Runnable acquire(RpcCall call, int requestBytes) {
-    String host = call.peer().replaceFirst(":\\d+$", "");
+    String host = PORT.matcher(call.peer()).replaceFirst("");
     Usage usage = byHost.getOrDefault(host, new Usage());
     if (usage.calls == CALLS_PER_HOST_MAX
         || usage.bytes + requestBytes > REQUEST_BYTES_MAX / 2

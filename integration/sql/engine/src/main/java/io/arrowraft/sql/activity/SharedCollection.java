@@ -27,8 +27,8 @@ final class SharedCollection<T> {
       latestStarted = false;
       latest =
           latest
-              .handle((result, failure) -> this)
-              .thenComposeAsync(SharedCollection::start, executor);
+              .exceptionally(reportedToItsCallers -> null)
+              .thenComposeAsync(previous -> start(), executor);
     }
     return latest.copy();
   }
