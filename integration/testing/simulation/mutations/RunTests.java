@@ -4,10 +4,12 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
-import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Runs test classes and methods, given as fully qualified {@code Class} or {@code Class#method}.
@@ -33,16 +35,30 @@ public final class RunTests {
         }
       }
     }
-    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    SummaryGeneratingListener summary = new SummaryGeneratingListener();
     LauncherFactory.create()
-        .execute(LauncherDiscoveryRequestBuilder.request().selectors(selectors).build(), listener);
-    TestExecutionSummary summary = listener.getSummary();
-    if (!summary.getFailures().isEmpty()) {
-      var first = summary.getFailures().get(0).getTestIdentifier();
-      System.out.println("\ncaught by " + first.getDisplayName().replace("()", ""));
-    } else {
-      System.out.println("\n" + (summary.getTestsSucceededCount() == 0 ? "no test" : "survived"));
-    }
+        .execute(
+            LauncherDiscoveryRequestBuilder.request()
+                .selectors(selectors)
+                .configurationParameter("jqwik.shrinking.default", "OFF")
+                .build(),
+            summary,
+            new ExitOnFailure());
+    exit(summary.getSummary().getTestsSucceededCount() == 0 ? "no test" : "survived");
+  }
+
+  private static void exit(String result) {
+    System.out.println("\n" + result);
     System.exit(0);
+  }
+
+  /** Skips the remaining tests, which often wait for a timeout when the code is mutated. */
+  private static final class ExitOnFailure implements TestExecutionListener {
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+      if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+        exit("caught by " + test.getDisplayName().replace("()", ""));
+      }
+    }
   }
 }
