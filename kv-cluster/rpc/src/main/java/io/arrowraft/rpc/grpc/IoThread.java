@@ -12,9 +12,16 @@ import java.util.concurrent.TimeUnit;
  * (turn). Remaining requests wait until the thread has polled all its connections again. Without
  * the limit, one iteration would process the backlog of many clients, and large messages from
  * peers, which take many iterations to read, would be delayed by seconds.
+ *
+ * <p>While requests are waiting, the budget of a turn is proportional to the time that the thread
+ * spent on other work since the previous turn. A fixed budget would starve the requests when that
+ * work is slow, as it is on a JVM that has just started.
  */
 final class IoThread implements Executor {
-  private static final long REQUESTS_NANOS_MAX = 1_000_000;
+  private static final long BUDGET_NANOS_MIN = 1_000_000;
+
+  /** Far below an election timeout, so that a pause of the process does not delay peers again. */
+  private static final long BUDGET_NANOS_MAX = 50_000_000;
 
   private final EventExecutor thread;
 
@@ -50,7 +57,7 @@ final class IoThread implements Executor {
    * request order. Must be called on the I/O thread.
    */
   void serve(Runnable request) {
-    if (!serving && waiting.isEmpty() && spentNanos < REQUESTS_NANOS_MAX) {
+    if (!serving && waiting.isEmpty() && spentNanos < BUDGET_NANOS_MIN) {
       timed(request);
     } else {
       waiting.add(request);
@@ -76,23 +83,30 @@ final class IoThread implements Executor {
     spentNanos = 0;
     turnEnds = !waiting.isEmpty();
     if (turnEnds) {
+      long yieldedAt = System.nanoTime();
       try {
         // Use a timer, because timers run after the connections are polled and plain tasks run
         // before.
-        thread.schedule(this::nextTurn, 1, TimeUnit.NANOSECONDS);
+        thread.schedule(() -> nextTurn(yieldedAt), 1, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException ended) {
         waiting.clear(); // The thread has stopped, so the connections of these requests are closed.
       }
     }
   }
 
-  private void nextTurn() {
+  private void nextTurn(long yieldedAt) {
+    long budgetNanos = budgetAfter(System.nanoTime() - yieldedAt);
     try {
-      while (!waiting.isEmpty() && spentNanos < REQUESTS_NANOS_MAX) {
+      while (!waiting.isEmpty() && spentNanos < budgetNanos) {
         timed(waiting.remove());
       }
     } finally {
       endTurn();
     }
+  }
+
+  /** Returns the time for waiting requests, given the time that other work has just taken. */
+  static long budgetAfter(long otherWorkNanos) {
+    return Math.max(BUDGET_NANOS_MIN, Math.min(BUDGET_NANOS_MAX, otherWorkNanos / 2));
   }
 }

@@ -62,6 +62,13 @@ class IoThreadTest {
     assertThat(doneAfter(2)).containsExactly("request 0", "request 2");
   }
 
+  @Test
+  void budgetGrowsWithOtherWorkUpToALimit() {
+    assertThat(IoThread.budgetAfter(0)).isEqualTo(1_000_000);
+    assertThat(IoThread.budgetAfter(40_000_000)).isEqualTo(20_000_000);
+    assertThat(IoThread.budgetAfter(3_000_000_000L)).isEqualTo(50_000_000);
+  }
+
   private void work(String name) {
     long end = System.nanoTime() + LONG.toNanos();
     while (System.nanoTime() < end) {
