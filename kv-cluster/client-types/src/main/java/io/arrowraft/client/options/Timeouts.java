@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param request timeout of a single request attempt, after which another replica is tried. It is
  *     shortened for a store that recently failed to respond, unless another store reports it as the
- *     leader
+ *     leader. A raw write that cannot be resent keeps waiting unless its store is silent for this
+ *     long
  * @param operation timeout of a whole API call, including retries
  * @param close how long closing the client waits for background commits
  * @param slow duration above which an operation is logged as slow, with a summary of its activity

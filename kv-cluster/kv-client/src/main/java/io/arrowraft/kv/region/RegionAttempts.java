@@ -114,7 +114,8 @@ final class RegionAttempts<Q, R> {
   }
 
   private void sendTo(String address) {
-    Duration timeout = backoff.attemptTimeout(sender.attemptTimeout(address, isReportedLeader));
+    Duration timeout =
+        backoff.attemptTimeout(sender.attemptTimeout(address, request, isReportedLeader));
     Context context =
         sender
             .context(timeout, backoff)

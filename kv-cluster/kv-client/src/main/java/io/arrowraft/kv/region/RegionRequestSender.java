@@ -154,11 +154,15 @@ final class RegionRequestSender {
   }
 
   /**
-   * Returns the timeout for one attempt.
+   * Returns the timeout for one attempt. A request that cannot be resent gets the whole operation
+   * timeout: abandoning it earlier would only turn a late response into an unknown outcome.
    *
    * @param isReportedLeader whether the store is known to be the correct target
    */
-  Duration attemptTimeout(String address, boolean isReportedLeader) {
+  Duration attemptTimeout(String address, RegionRequest<?, ?> request, boolean isReportedLeader) {
+    if (!request.repeatable()) {
+      return options.timeouts().operation();
+    }
     return isReportedLeader ? requestTimeout() : breakers.attemptTimeout(address, requestTimeout());
   }
 
@@ -183,6 +187,8 @@ final class RegionRequestSender {
     CompletableFuture<R> call = rpc.call(address, request.method(), message, timeout);
     if (request.repeatable()) {
       routes.abortOnStall(address, call);
+    } else {
+      routes.abortAfterSilence(address, call, requestTimeout());
     }
     CompletableFuture<R> response = Async.on(loop, call);
     boolean hadTime = timeout.compareTo(requestTimeout().dividedBy(2)) >= 0;

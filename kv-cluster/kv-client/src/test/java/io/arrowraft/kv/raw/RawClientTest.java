@@ -260,6 +260,18 @@ class RawClientTest {
   }
 
   @Test
+  void compareAndSwapWaitsBeyondRequestTimeoutWhileStoreRespondsToProbes() {
+    cluster.fault("RawCompareAndSwap", Fault.LOSE_ANSWER);
+
+    CompletableFuture<CasResult> swap = raw.compareAndSwap(key("a"), Optional.empty(), key("1"));
+
+    world.advance(client.options().timeouts().operation().minusSeconds(1));
+    assertThat(swap).isNotDone();
+    world.advance(client.options().timeouts().request());
+    assertThat(swap).isCompletedExceptionally();
+  }
+
+  @Test
   void neverResendsCompareAndSwapAfterLostResponse() {
     cluster.fault("RawCompareAndSwap", Fault.LOSE_ANSWER);
     assertThatThrownBy(() -> world.await(raw.compareAndSwap(key("a"), Optional.empty(), key("1"))))

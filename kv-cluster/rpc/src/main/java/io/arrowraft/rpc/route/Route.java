@@ -64,6 +64,9 @@ final class Route {
     private volatile boolean responded;
     private volatile boolean expectsResponse;
 
+    /** The last tick at which this was the current path and was not silent. */
+    private long responseTick;
+
     private Path(String hop) {
       this.hop = hop;
     }
@@ -100,10 +103,14 @@ final class Route {
    */
   private record Abortable(Consumer<RpcException> abort, boolean endless) {}
 
+  /** A call that cannot be resent, and therefore waits for as long as its path responds. */
+  private record Unrepeatable(Path path, long firstTick, Duration silenceMax) {}
+
   private final String address;
   private final Shared shared;
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Map<CompletableFuture<?>, Abortable> abortable = new LinkedHashMap<>();
+  private final Map<CompletableFuture<?>, Unrepeatable> unrepeatable = new LinkedHashMap<>();
 
   /** The hops with a pending probe. It is cleared every second, in case a probe was lost. */
   private final Set<String> probing = new TreeSet<>();
@@ -145,6 +152,15 @@ final class Route {
     monitor();
   }
 
+  /** Fails {@code call} if the path that is current now stays silent for {@code limit}. */
+  void abortAfterSilence(CompletableFuture<?> call, Duration limit) {
+    EventLoop loop = shared.loop();
+    Path sentOn = path;
+    loop.run(() -> unrepeatable.put(call, new Unrepeatable(sentOn, ticks + 1, limit)));
+    call.whenComplete((value, failure) -> loop.run(() -> unrepeatable.remove(call)));
+    monitor();
+  }
+
   private void monitor() {
     if (!used) {
       used = true;
@@ -155,18 +171,22 @@ final class Route {
   }
 
   private void tick() {
+    ticks++;
     abortable.keySet().removeIf(CompletableFuture::isDone);
-    boolean pending = abortable.values().stream().anyMatch(call -> !call.endless());
+    boolean pending =
+        !unrepeatable.isEmpty() || abortable.values().stream().anyMatch(call -> !call.endless());
     unusedTicks = used || pending ? 0 : unusedTicks + 1;
     used = false;
     boolean expects = pending || (path.expectsResponse && unusedTicks < PATIENCE_TICKS);
     if (path.responded || !expects) {
       path.responded = false;
+      path.responseTick = ticks;
       resetSilence();
     } else {
       onSilence();
     }
-    if (!path.isDirect() && ++ticks % SLOW_PROBE_TICKS == 0) {
+    abortSilentCalls();
+    if (!path.isDirect() && ticks % SLOW_PROBE_TICKS == 0) {
       probeDirectLink();
     }
     if (expects || unusedTicks == 0) {
@@ -177,6 +197,20 @@ final class Route {
         monitor();
       }
     }
+  }
+
+  private void abortSilentCalls() {
+    // Completing a call removes it from the map, so iterate over a copy.
+    new LinkedHashMap<>(unrepeatable)
+        .forEach(
+            (call, sent) -> {
+              long silence = ticks - Math.max(sent.firstTick(), sent.path().responseTick);
+              if (TICK.multipliedBy(silence).compareTo(sent.silenceMax()) >= 0) {
+                call.completeExceptionally(
+                    aborted(
+                        "its route has not responded for " + sent.silenceMax().toMillis() + " ms"));
+              }
+            });
   }
 
   private void resetSilence() {
@@ -294,10 +328,13 @@ final class Route {
         .log(next.isDirect() ? "Using the direct route again" : "Forwarding calls to a node");
   }
 
+  private RpcException aborted(String reason) {
+    return new RpcException(
+        RpcStatus.UNAVAILABLE, "the call to " + address + " was aborted because " + reason);
+  }
+
   private void abort(Predicate<Abortable> which, String reason) {
-    RpcException failure =
-        new RpcException(
-            RpcStatus.UNAVAILABLE, "the call to " + address + " was aborted because " + reason);
+    RpcException failure = aborted(reason);
     for (Abortable call : List.copyOf(abortable.values())) {
       if (which.test(call)) {
         call.abort().accept(failure);

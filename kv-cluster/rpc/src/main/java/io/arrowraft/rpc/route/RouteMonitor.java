@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.route;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Lets a caller that has other replicas to try stop waiting for a node that does not respond. */
@@ -14,6 +15,9 @@ public interface RouteMonitor {
 
         @Override
         public void abortOnStall(String address, CompletableFuture<?> call) {}
+
+        @Override
+        public void abortAfterSilence(String address, CompletableFuture<?> call, Duration limit) {}
       };
 
   /** Returns whether the node currently responds to probes neither directly nor through another. */
@@ -24,4 +28,10 @@ public interface RouteMonitor {
    * resend.
    */
   void abortOnStall(String address, CompletableFuture<?> call);
+
+  /**
+   * Fails a call with an unknown outcome once its route has carried no response, not even to a
+   * probe, for {@code limit}. For calls that cannot be resent.
+   */
+  void abortAfterSilence(String address, CompletableFuture<?> call, Duration limit);
 }

@@ -98,6 +98,11 @@ public final class RoutedRpcClient implements RpcClient, RouteMonitor {
     route(address).abortOnStall(call, false, call::completeExceptionally);
   }
 
+  @Override
+  public void abortAfterSilence(String address, CompletableFuture<?> call, Duration limit) {
+    route(address).abortAfterSilence(call, limit);
+  }
+
   private Route route(String address) {
     Route known = routes.get(address);
     return known != null ? known : routes.computeIfAbsent(address, to -> new Route(to, shared));

@@ -113,6 +113,22 @@ class SlowNodeTest {
     assertThat(probes).isBetween(1, 4);
   }
 
+  @Test
+  void keepsUnrepeatableCallUntilNodeIsSilentForTheWholeLimit() {
+    CompletableFuture<Void> call = new CompletableFuture<>();
+    routed.abortAfterSilence(ADDRESS, call, TIMEOUT);
+    for (int i = 0; i < 3; i++) {
+      server.pause(TIMEOUT.minusSeconds(1));
+      world.runFor(TIMEOUT);
+    }
+    assertThat(call).isNotDone();
+
+    server.pause(TIMEOUT.multipliedBy(2));
+    world.runFor(TIMEOUT.plusSeconds(1));
+
+    assertThat(call).isCompletedExceptionally();
+  }
+
   private List<RpcService> countingProbes(List<RpcService> services) {
     RpcService counting =
         RpcService.named(RoutesGrpc.SERVICE_NAME)
