@@ -29,7 +29,10 @@ import org.tikv.raw.RawKVClient;
 @Tag("nightly")
 class OfficialClientLongIT {
   private static final Duration RUN_TIME = Duration.ofSeconds(40);
-  private static final Duration SPLIT_TIMEOUT = Duration.ofSeconds(90);
+
+  /** The splits need about 200 transactions, which take minutes on a busy machine. */
+  private static final Duration SPLIT_TIMEOUT = Duration.ofMinutes(5);
+
   private static final int REGIONS_MIN = 3;
   private static final int TIMEOUT_MILLIS = 20_000;
   private static final int REGIONS_MAX = 10_000;

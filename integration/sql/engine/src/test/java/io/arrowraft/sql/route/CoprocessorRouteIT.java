@@ -20,7 +20,6 @@ import java.util.List;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -179,23 +178,26 @@ class CoprocessorRouteIT {
         .containsExactly(sum + "|2");
   }
 
-  @Tag("nightly")
   @Test
   void queryOnUncommittedRowsRunsOrRestartsLocallyInsteadOfOnSpark() {
     String sql =
         "SELECT count(*), min(b.note), min(a.note) FROM events a JOIN events b ON a.id = b.id WHERE a.id < ";
     try (SqlEngine engine =
             SqlEngine.start(
-                SqlFixture.settings().with(SqlSettings.STATEMENT_MEMORY, 2L << 20),
+                SqlFixture.settings().with(SqlSettings.STATEMENT_MEMORY, 3L << 20),
                 new SimpleMeterRegistry());
-        TestSession small = SqlFixture.session(engine, Dialect.MYSQL, namespace)) {
+        TestSession small = SqlFixture.session(engine, Dialect.MYSQL, EventsTable.create(ROWS))) {
+      // The estimate assumes short strings, so these exceed the limit only at run time.
+      session.run(
+          "UPDATE %s.events SET note = repeat('x', 1000) WHERE id %% 15 = 0"
+              .formatted(small.namespace()));
       small.run("BEGIN", "UPDATE events SET note = 'Changed' WHERE id = 1");
       assertThat(small.rows("EXPLAIN " + sql + ROWS).get(0))
           .contains("local (the transaction has written");
-      assertThat(small.rows("EXPLAIN " + sql + 25_000).get(0)).startsWith("Route: coprocessor");
-      assertThat(small.rows(sql + 25_000)).containsExactly("25000|Changed|Changed");
+      assertThat(small.rows("EXPLAIN " + sql + 30_000).get(0)).startsWith("Route: coprocessor");
+      assertThat(small.rows(sql + 30_000)).containsExactly("30000|Changed|Changed");
       small.run("SET arrowraft_route = 'coprocessor'");
-      small.fails(SqlError.MEMORY_LIMIT, sql + 25_000);
+      small.fails(SqlError.MEMORY_LIMIT, sql + 30_000);
     }
   }
 
