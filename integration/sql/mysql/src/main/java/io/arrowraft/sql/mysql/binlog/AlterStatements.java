@@ -19,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Derives the {@code ALTER TABLE} statements between two schemas that have the same name and id.
@@ -163,8 +165,8 @@ final class AlterStatements {
   }
 
   private void keys() {
-    Map<String, TableKey> old = keysByContent(before);
-    Map<String, TableKey> current = keysByContent(after);
+    Map<String, TableKey> old = keysByContent(before, this::isNameReused);
+    Map<String, TableKey> current = keysByContent(after, name -> false);
     old.forEach(
         (content, key) -> {
           if (!current.containsKey(content)) {
@@ -180,16 +182,26 @@ final class AlterStatements {
         });
   }
 
-  /** Uses the ids of the columns, so that renaming a column does not rebuild its indexes. */
-  private static Map<String, TableKey> keysByContent(MySqlCreateTable table) {
+  /** MySQL can move a renamed column's indexes to a new column that takes its former name. */
+  private boolean isNameReused(String formerName) {
+    return after.table().columns().stream()
+        .anyMatch(
+            column ->
+                column.name().equalsIgnoreCase(formerName)
+                    && before.table().columnById(column.id()).isEmpty());
+  }
+
+  /**
+   * Uses the ids of the columns, so that renaming a column does not rebuild its indexes.
+   *
+   * @param rebuilt selects by name the columns whose keys must not match those of another schema
+   */
+  private static Map<String, TableKey> keysByContent(
+      MySqlCreateTable table, Predicate<String> rebuilt) {
+    UnaryOperator<String> id =
+        name -> (rebuilt.test(name) ? "!" : "#") + table.table().column(name).orElseThrow().id();
     Map<String, TableKey> keys = new LinkedHashMap<>();
-    table
-        .keys()
-        .forEach(
-            key ->
-                keys.put(
-                    table.key(key, name -> "#" + table.table().column(name).orElseThrow().id()),
-                    key));
+    table.keys().forEach(key -> keys.put(table.key(key, id), key));
     return keys;
   }
 

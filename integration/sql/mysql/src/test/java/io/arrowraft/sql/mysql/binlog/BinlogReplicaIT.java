@@ -270,6 +270,24 @@ class BinlogReplicaIT {
   }
 
   @Test
+  void keysFollowRenamedColumnWhoseNameIsReused() throws Exception {
+    run(
+        db.sql,
+        "CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE, d DECIMAL(12,2), KEY (d))",
+        "INSERT INTO t VALUES (1, 1, 1)");
+    replicateWithData();
+    run(
+        db.sql,
+        "ALTER TABLE t RENAME COLUMN u TO u2, ADD U INT DEFAULT 5 FIRST",
+        "ALTER TABLE t RENAME COLUMN id TO id2, ADD id INT NOT NULL DEFAULT 5 FIRST",
+        "ALTER TABLE t RENAME COLUMN d TO d2, ADD d BIGINT FIRST",
+        "INSERT INTO t (id2, u2) VALUES (2, 2)");
+    assertReplicated();
+    assertThat(rows(replica.sql, "SHOW CREATE TABLE " + db.name + ".t").get(0))
+        .contains("PRIMARY KEY (`id2`)", "UNIQUE KEY `u` (`u2`)", "KEY `d` (`d2`)");
+  }
+
+  @Test
   void followsGeneratedSchemaChangesDuringWrites() throws Exception {
     long seed = Long.getLong("seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
