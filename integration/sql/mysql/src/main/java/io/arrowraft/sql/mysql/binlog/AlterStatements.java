@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * Derives the {@code ALTER TABLE} statements between two schemas that have the same name and id.
@@ -165,18 +164,23 @@ final class AlterStatements {
   }
 
   private void keys() {
-    Map<String, TableKey> old = keysByContent(before, this::isNameReused);
-    Map<String, TableKey> current = keysByContent(after, name -> false);
+    Map<String, TableKey> old = keysByContent(before);
+    Map<String, TableKey> current = keysByContent(after);
+    Predicate<String> kept =
+        content ->
+            old.containsKey(content)
+                && current.containsKey(content)
+                && old.get(content).columns().stream().noneMatch(this::isNameReused);
     old.forEach(
         (content, key) -> {
-          if (!current.containsKey(content)) {
+          if (!kept.test(content)) {
             main.add(
                 0, key.isPrimary() ? "DROP PRIMARY KEY" : "DROP INDEX " + identifier(key.name()));
           }
         });
     current.forEach(
         (content, key) -> {
-          if (!old.containsKey(content)) {
+          if (!kept.test(content)) {
             main.add("ADD " + after.key(key, SqlQuoting::identifier));
           }
         });
@@ -191,17 +195,16 @@ final class AlterStatements {
                     && before.table().columnById(column.id()).isEmpty());
   }
 
-  /**
-   * Uses the ids of the columns, so that renaming a column does not rebuild its indexes.
-   *
-   * @param rebuilt selects by name the columns whose keys must not match those of another schema
-   */
-  private static Map<String, TableKey> keysByContent(
-      MySqlCreateTable table, Predicate<String> rebuilt) {
-    UnaryOperator<String> id =
-        name -> (rebuilt.test(name) ? "!" : "#") + table.table().column(name).orElseThrow().id();
+  /** Uses the ids of the columns, so that renaming a column does not rebuild its indexes. */
+  private static Map<String, TableKey> keysByContent(MySqlCreateTable table) {
     Map<String, TableKey> keys = new LinkedHashMap<>();
-    table.keys().forEach(key -> keys.put(table.key(key, id), key));
+    table
+        .keys()
+        .forEach(
+            key ->
+                keys.put(
+                    table.key(key, name -> "#" + table.table().column(name).orElseThrow().id()),
+                    key));
     return keys;
   }
 
