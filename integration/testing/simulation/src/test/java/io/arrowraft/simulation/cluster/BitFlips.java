@@ -44,6 +44,11 @@ final class BitFlips {
         .put(key, new Flip(bit, detected));
   }
 
+  /** Restores all values. */
+  void clear() {
+    flips.clear();
+  }
+
   boolean isAt(ColumnFamily family, byte[] key) {
     return flips.containsKey(family) && flips.get(family).containsKey(key);
   }

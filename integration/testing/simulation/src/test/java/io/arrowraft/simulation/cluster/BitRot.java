@@ -62,6 +62,15 @@ final class BitRot {
         : corruptData(store, region, random);
   }
 
+  /** Restores all flipped bits. Replicas that are already marked as corrupt stay marked. */
+  void restoreBits() {
+    for (SimulatedStore store : stores) {
+      Disks disks = store.disks().orElseThrow();
+      disks.dataBitFlips().clear();
+      disks.logBitFlips().clear();
+    }
+  }
+
   /** Returns whether the store has corrupt values or still holds replicas marked as corrupt. */
   static boolean isCorrupt(SimulatedStore store) {
     Disks disks = store.disks().orElseThrow();

@@ -164,6 +164,11 @@ public final class SimulatedCluster {
     return rot.flipBit(random);
   }
 
+  /** Restores the flipped bits, so that no further replica is found to be corrupt. */
+  public void restoreBits() {
+    rot.restoreBits();
+  }
+
   /** Returns an RPC client on the first client machine, configured as for the cluster's tools. */
   public RpcClient rpc() {
     return clientRpc.apply(toolRpc());

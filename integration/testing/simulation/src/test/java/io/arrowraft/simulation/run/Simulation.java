@@ -5,6 +5,7 @@ import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.cluster.ClusterAudit;
 import io.arrowraft.simulation.cluster.SimulatedClientMachine;
 import io.arrowraft.simulation.cluster.SimulatedCluster;
+import io.arrowraft.simulation.fault.FaultKind;
 import io.arrowraft.simulation.fault.FaultSchedule;
 import io.arrowraft.simulation.workload.AppendWorkload;
 import io.arrowraft.simulation.workload.BankWorkload;
@@ -290,6 +291,12 @@ public final class Simulation {
     }
     audit();
     within(options.recovery(), cluster::streamsCaughtUp, "catching up with change streams");
+    if (violations.isEmpty() && options.faults().kinds().contains(FaultKind.TURN_BITS)) {
+      // A flipped bit can stop a replica at any time, even one that the audit has just checked.
+      // Together with the partition, that would leave its region without a connected majority.
+      cluster.restoreBits();
+      audit();
+    }
     if (violations.isEmpty() && !options.faults().kinds().isEmpty()) {
       partitionPhase();
     }
