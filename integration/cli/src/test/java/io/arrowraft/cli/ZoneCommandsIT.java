@@ -79,12 +79,15 @@ class ZoneCommandsIT {
       assertThat(ctl("zone", "primary", "b", "--table", "shop.orders").code()).isZero();
       awaitLeaders("shop.orders");
 
+      // The event log compares catalogs periodically, so wait for each event before the next DDL.
+      await("(?s).*Created table shop.orders.*", "event", "--kind", "ddl");
       session.run("TRUNCATE shop.orders");
+      await("(?s).*truncated, copied or replaced.*", "event", "--kind", "ddl");
       awaitLeaders("shop.orders");
       session.run(
           "INSERT INTO shop.orders VALUES (1, 1)",
           "ALTER TABLE shop.orders DROP PRIMARY KEY, ADD PRIMARY KEY (n, id)");
-      // The event log compares catalogs, so it would merge the copy and the renaming.
+      await("(?s)(.*truncated, copied or replaced){2}.*", "event", "--kind", "ddl");
       awaitLeaders("shop.orders");
       session.run("RENAME TABLE shop.orders TO shop.sales");
       awaitLeaders("shop.sales");

@@ -121,7 +121,7 @@ class ChangeQueriesIT {
             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.TIMESTAMP_TOO_OLD));
   }
 
-  /** Prints the figures of the manual's benchmark page. */
+  /** Prints the figures of decision record 0069. */
   @Test
   @Tag("nightly")
   void costAtAThousandRegions() {

@@ -41,6 +41,8 @@ class MigrationIT {
             SqlEngine.start(
                 SqlSettings.fixed()
                     .with(SqlSettings.PD_ENDPOINTS, List.of(cluster.pdAddress()))
+                    // Without the C2 compiler, the default can exceed the handshake's timeout.
+                    .with(SqlSettings.PASSWORD_ITERATIONS, 1_000)
                     .with(SqlSettings.MYSQL_PORT, 0),
                 new SimpleMeterRegistry());
         MysqlServer sqlServer = MysqlServer.start(engine)) {
