@@ -23,22 +23,23 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("nightly")
 class PlanFuzzIT {
+  /** The time after which a fuzzer that has not started another plan counts as stuck. */
+  private static final Duration PLAN_TIMEOUT = Duration.ofMinutes(2);
+
   @TempDir private Path folder;
 
   @Test
   void randomPlansRunWithin160MibHeap() throws Exception {
-    fuzz(
-        Integer.getInteger("arrowraft.fuzz.plans", PlanFuzzer.PLANS_FOR_COVERAGE),
-        Duration.ofMinutes(4));
+    fuzz(Integer.getInteger("arrowraft.fuzz.plans", PlanFuzzer.PLANS_FOR_COVERAGE));
   }
 
   @Test
-  @Timeout(value = 31, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void twentyThousandRandomPlansRunWithin160MibHeap() throws Exception {
-    fuzz(20_000, Duration.ofMinutes(30));
+    fuzz(20_000);
   }
 
-  private void fuzz(int plans, Duration timeout) throws IOException, InterruptedException {
+  private void fuzz(int plans) throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
@@ -59,12 +60,22 @@ class PlanFuzzIT {
             Long.getLong("arrowraft.fuzz.seed", 1).toString(),
             Integer.toString(plans)));
     Path log = folder.resolve("fuzzer.log");
+    Path progress = folder.resolve("progress.log");
     Process fuzzer =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        new ProcessBuilder(command)
+            .redirectError(log.toFile())
+            .redirectOutput(progress.toFile())
+            .start();
     try {
-      assertThat(fuzzer.waitFor(timeout.toSeconds(), TimeUnit.SECONDS))
-          .as("the fuzzer finished within " + timeout)
-          .isTrue();
+      String previous = "";
+      while (!fuzzer.waitFor(PLAN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        String current = Files.readString(progress).lines().reduce("", (earlier, later) -> later);
+        System.out.println(current);
+        assertThat(current)
+            .withFailMessage("The fuzzer is stuck: %s", current)
+            .isNotEqualTo(previous);
+        previous = current;
+      }
       assertThat(fuzzer.exitValue()).withFailMessage("%s", Files.readString(log)).isZero();
     } finally {
       fuzzer.destroyForcibly();

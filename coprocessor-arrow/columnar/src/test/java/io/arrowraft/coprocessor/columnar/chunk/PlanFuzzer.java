@@ -33,7 +33,7 @@ import org.apache.arrow.memory.RootAllocator;
 
 /**
  * The main class that {@link PlanFuzzIT} runs with a small heap. Its arguments are the first seed
- * and the number of plans.
+ * and the number of plans. It prints each seed before it runs the plan.
  */
 final class PlanFuzzer {
   private static final long MEMORY_BYTES_MAX = 24 << 20;
@@ -90,6 +90,7 @@ final class PlanFuzzer {
     PlanFuzzer fuzzer = new PlanFuzzer();
     Map<PlanOutcome, Integer> outcomes = new TreeMap<>();
     for (long seed = firstSeed; seed < firstSeed + plans; seed++) {
+      System.out.println("Running seed " + seed);
       try {
         outcomes.merge(fuzzer.run(seed), 1, Integer::sum);
       } catch (RuntimeException | AssertionError | VirtualMachineError failure) {
@@ -97,7 +98,7 @@ final class PlanFuzzer {
             "replay with -Darrowraft.fuzz.seed=" + seed + " -Darrowraft.fuzz.plans=1", failure);
       }
     }
-    System.out.println(outcomes);
+    System.err.println(outcomes);
     if (plans >= PLANS_FOR_COVERAGE) {
       assertThat(outcomes).containsOnlyKeys(PlanOutcome.values());
       assertThat(outcomes.get(PlanOutcome.SAME_RESULT)).isGreaterThan(plans / 2);
