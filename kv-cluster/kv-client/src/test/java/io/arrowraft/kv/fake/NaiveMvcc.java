@@ -2,6 +2,9 @@ package io.arrowraft.kv.fake;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.kv.fake.Cell.Flushed;
+import io.arrowraft.kv.fake.Cell.Lock;
+import io.arrowraft.kv.fake.Cell.Version;
 import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.kv.keyvalue.Wire;
 import io.arrowraft.proto.history.Change;
@@ -45,12 +48,10 @@ import io.arrowraft.proto.kvrpcpb.WriteConflict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -58,50 +59,6 @@ import java.util.TreeMap;
  * map.
  */
 final class NaiveMvcc {
-  /**
-   * A lock and its pending value.
-   *
-   * @param generation generation of the flush that wrote the lock; 0 for a prewrite
-   */
-  private record Lock(LockInfo info, ByteString value, long generation) {
-    Lock(LockInfo info, ByteString value) {
-      this(info, value, 0);
-    }
-  }
-
-  private record Flushed(long generation, Op op, ByteString value) {}
-
-  private record Version(long startTs, Op op, ByteString value) {}
-
-  private static final class Cell {
-    private Lock lock;
-
-    /** The latest flush of each writer under the current lock. */
-    private final TreeMap<Long, Flushed> flushes = new TreeMap<>();
-
-    private final TreeMap<Long, Version> versions = new TreeMap<>();
-    private final Set<Long> rolledBack = new HashSet<>();
-
-    Optional<Long> commitOf(long startTs) {
-      return versions.entrySet().stream()
-          .filter(entry -> entry.getValue().startTs == startTs)
-          .map(java.util.Map.Entry::getKey)
-          .findFirst();
-    }
-
-    Optional<ByteString> visible(long ts) {
-      for (Version version : versions.headMap(ts, true).descendingMap().values()) {
-        if (version.op == Op.Put || version.op == Op.Insert) {
-          return Optional.of(version.value);
-        }
-        if (version.op == Op.Del) {
-          return Optional.empty();
-        }
-      }
-      return Optional.empty();
-    }
-  }
-
   private final TreeMap<Bytes, Cell> cells = new TreeMap<>();
   private long maxRead;
 
@@ -116,7 +73,7 @@ final class NaiveMvcc {
   void collect(long safePoint) {
     for (Cell cell : cells.values()) {
       NavigableMap<Long, Version> old = cell.versions.headMap(safePoint, true);
-      while (old.size() > 1 || (!old.isEmpty() && old.firstEntry().getValue().op == Op.Del)) {
+      while (old.size() > 1 || (!old.isEmpty() && old.firstEntry().getValue().op() == Op.Del)) {
         old.pollFirstEntry();
       }
     }
@@ -133,20 +90,20 @@ final class NaiveMvcc {
       return Optional.empty();
     }
     if (cell.lock != null
-        && cell.lock.info.getLockType() != Op.Lock
-        && cell.lock.info.getLockType() != Op.PessimisticLock
-        && cell.lock.info.getLockVersion() <= ts
-        && !(cell.lock.info.getUseAsyncCommit() && cell.lock.info.getMinCommitTs() > ts)
-        && !context.getResolvedLocksList().contains(cell.lock.info.getLockVersion())) {
-      if (context.getCommittedLocksList().contains(cell.lock.info.getLockVersion())) {
+        && cell.lock.info().getLockType() != Op.Lock
+        && cell.lock.info().getLockType() != Op.PessimisticLock
+        && cell.lock.info().getLockVersion() <= ts
+        && !(cell.lock.info().getUseAsyncCommit() && cell.lock.info().getMinCommitTs() > ts)
+        && !context.getResolvedLocksList().contains(cell.lock.info().getLockVersion())) {
+      if (context.getCommittedLocksList().contains(cell.lock.info().getLockVersion())) {
         return Optional.of(
-                KvPair.newBuilder().setKey(Wire.of(key)).setValue(cell.lock.value).build())
-            .filter(pair -> cell.lock.info.getLockType() != Op.Del);
+                KvPair.newBuilder().setKey(Wire.of(key)).setValue(cell.lock.value()).build())
+            .filter(pair -> cell.lock.info().getLockType() != Op.Del);
       }
       return Optional.of(
           KvPair.newBuilder()
               .setKey(Wire.of(key))
-              .setError(KeyError.newBuilder().setLocked(cell.lock.info))
+              .setError(KeyError.newBuilder().setLocked(cell.lock.info()))
               .build());
     }
     return cell.visible(ts)
@@ -191,7 +148,7 @@ final class NaiveMvcc {
       Cell cell = entry.getValue();
       for (Map.Entry<Long, Version> version :
           cell.versions.headMap(upTo, true).descendingMap().entrySet()) {
-        boolean isChange = version.getValue().op != Op.Lock;
+        boolean isChange = version.getValue().op() != Op.Lock;
         if (version.getKey() > request.getAfterVersion() && isChange) {
           response.addChanges(change(key, cell, version, request));
           if (request.getNewestOnly()) {
@@ -209,10 +166,10 @@ final class NaiveMvcc {
     Change.Builder change =
         Change.newBuilder()
             .setKey(key)
-            .setStartVersion(version.getValue().startTs)
+            .setStartVersion(version.getValue().startTs())
             .setCommitVersion(version.getKey());
-    if (version.getValue().op != Op.Del) {
-      change.setValue(version.getValue().value);
+    if (version.getValue().op() != Op.Del) {
+      change.setValue(version.getValue().value());
     }
     if (request.getPreviousValues()) {
       cell.visible(request.getNewestOnly() ? request.getAfterVersion() : version.getKey() - 1)
@@ -236,8 +193,8 @@ final class NaiveMvcc {
     maxRead = Math.max(maxRead, maxTs);
     return (end.isEmpty() ? cells.tailMap(start) : cells.subMap(start, end))
         .values().stream()
-            .filter(cell -> cell.lock != null && cell.lock.info.getLockVersion() <= maxTs)
-            .map(cell -> cell.lock.info)
+            .filter(cell -> cell.lock != null && cell.lock.info().getLockVersion() <= maxTs)
+            .map(cell -> cell.lock.info())
             .limit(limit)
             .toList();
   }
@@ -264,7 +221,7 @@ final class NaiveMvcc {
     for (Mutation mutation : request.getMutationsList()) {
       Cell cell = cell(mutation.getKey());
       if (mutation.getOp() != Op.CheckNotExists
-          && (cell.lock == null || cell.lock.info.getLockType() == Op.PessimisticLock)
+          && (cell.lock == null || cell.lock.info().getLockType() == Op.PessimisticLock)
           && cell.commitOf(request.getStartVersion()).isEmpty()) {
         cell.lock =
             new Lock(
@@ -333,16 +290,16 @@ final class NaiveMvcc {
       cell.flushes.merge(
           request.getGeneration() >>> 32,
           new Flushed(request.getGeneration(), op, mutation.getValue()),
-          (old, now) -> now.generation > old.generation ? now : old);
+          (old, now) -> now.generation() > old.generation() ? now : old);
       Flushed deciding =
           Collections.min(
               cell.flushes.values(),
-              Comparator.comparingInt(each -> List.of(Op.Put, Op.Del, Op.Lock).indexOf(each.op)));
+              Comparator.comparingInt(each -> List.of(Op.Put, Op.Del, Op.Lock).indexOf(each.op())));
       cell.lock =
           new Lock(
-              cell.lock.info.toBuilder().setLockType(deciding.op).build(),
-              deciding.value,
-              deciding.generation);
+              cell.lock.info().toBuilder().setLockType(deciding.op()).build(),
+              deciding.value(),
+              deciding.generation());
     }
     return FlushResponse.getDefaultInstance();
   }
@@ -354,14 +311,14 @@ final class NaiveMvcc {
   private static boolean isTaken(Op op, Cell cell, long generation) {
     boolean inserts = op == Op.Insert || op == Op.CheckNotExists;
     Flushed own = cell.flushes.get(generation >>> 32);
-    if (own != null && own.generation >= generation) {
-      return inserts && own.generation > generation;
+    if (own != null && own.generation() >= generation) {
+      return inserts && own.generation() > generation;
     }
     List<Op> others =
         cell.flushes.values().stream().filter(each -> !each.equals(own)).map(Flushed::op).toList();
     boolean mayFollowDelete = op == Op.Del || generation >>> 32 >= 1L << 30;
     boolean excluded = others.contains(Op.Put) || (others.contains(Op.Del) && !mayFollowDelete);
-    Op locked = cell.lock.info.getLockType();
+    Op locked = cell.lock.info().getLockType();
     boolean present =
         locked == Op.Put || (locked == Op.Lock && cell.visible(Long.MAX_VALUE).isPresent());
     return (op != Op.Lock && excluded) || (inserts && present);
@@ -369,7 +326,7 @@ final class NaiveMvcc {
 
   private boolean isLockedBy(Bytes key, long startTs) {
     Cell cell = cells.get(key);
-    return cell != null && cell.lock != null && cell.lock.info.getLockVersion() == startTs;
+    return cell != null && cell.lock != null && cell.lock.info().getLockVersion() == startTs;
   }
 
   BufferBatchGetResponse flushed(BufferBatchGetRequest request) {
@@ -377,8 +334,8 @@ final class NaiveMvcc {
     for (ByteString key : request.getKeysList()) {
       if (isLockedBy(Wire.of(key), request.getVersion())) {
         Lock lock = cell(key).lock;
-        if (lock.generation > 0 && lock.info.getLockType() != Op.Lock) {
-          response.addPairs(KvPair.newBuilder().setKey(key).setValue(lock.value));
+        if (lock.generation() > 0 && lock.info().getLockType() != Op.Lock) {
+          response.addPairs(KvPair.newBuilder().setKey(key).setValue(lock.value()));
         }
       }
     }
@@ -392,9 +349,9 @@ final class NaiveMvcc {
     for (Mutation mutation : request.getMutationsList()) {
       Cell cell = cell(mutation.getKey());
       boolean own =
-          cell.lock != null && cell.lock.info.getLockVersion() == request.getStartVersion();
+          cell.lock != null && cell.lock.info().getLockVersion() == request.getStartVersion();
       if (cell.lock != null && !own) {
-        response.addErrors(KeyError.newBuilder().setLocked(cell.lock.info));
+        response.addErrors(KeyError.newBuilder().setLocked(cell.lock.info()));
       } else if (!cell.versions.isEmpty() && cell.versions.lastKey() > readTs) {
         response.addErrors(
             KeyError.newBuilder()
@@ -438,9 +395,9 @@ final class NaiveMvcc {
     for (ByteString key : request.getKeysList()) {
       Cell cell = cell(key);
       if (cell.lock != null
-          && cell.lock.info.getLockType() == Op.PessimisticLock
-          && cell.lock.info.getLockVersion() == request.getStartVersion()
-          && cell.lock.info.getLockForUpdateTs() <= request.getForUpdateTs()) {
+          && cell.lock.info().getLockType() == Op.PessimisticLock
+          && cell.lock.info().getLockVersion() == request.getStartVersion()
+          && cell.lock.info().getLockForUpdateTs() <= request.getForUpdateTs()) {
         cell.lock = null;
       }
     }
@@ -450,14 +407,14 @@ final class NaiveMvcc {
     CheckSecondaryLocksResponse.Builder response = CheckSecondaryLocksResponse.newBuilder();
     for (ByteString key : request.getKeysList()) {
       Cell cell = cell(key);
-      if (cell.lock == null || cell.lock.info.getLockVersion() != request.getStartVersion()) {
+      if (cell.lock == null || cell.lock.info().getLockVersion() != request.getStartVersion()) {
         Optional<Long> committed = cell.commitOf(request.getStartVersion());
         if (committed.isEmpty()) {
           cell.rolledBack.add(request.getStartVersion());
         }
         return response.clearLocks().setCommitTs(committed.orElse(0L)).build();
       }
-      response.addLocks(cell.lock.info);
+      response.addLocks(cell.lock.info());
     }
     return response.build();
   }
@@ -468,7 +425,7 @@ final class NaiveMvcc {
     if (cell.commitOf(startTs).isPresent()) {
       return Optional.empty();
     }
-    if (cell.lock != null && cell.lock.info.getLockVersion() == startTs) {
+    if (cell.lock != null && cell.lock.info().getLockVersion() == startTs) {
       return Optional.empty();
     }
     boolean pessimistic = request.getPessimisticActionsCount() > 0;
@@ -478,7 +435,7 @@ final class NaiveMvcc {
       return Optional.of(KeyError.newBuilder().setAbort("PessimisticLockNotFound").build());
     }
     if (cell.lock != null) {
-      return Optional.of(KeyError.newBuilder().setLocked(cell.lock.info).build());
+      return Optional.of(KeyError.newBuilder().setLocked(cell.lock.info()).build());
     }
     if (cell.rolledBack.contains(startTs)
         || (!cell.versions.isEmpty()
@@ -501,14 +458,14 @@ final class NaiveMvcc {
     long startTs = request.getStartVersion();
     for (ByteString key : request.getKeysList()) {
       Cell cell = cell(key);
-      boolean locked = cell.lock != null && cell.lock.info.getLockVersion() == startTs;
-      if (locked && request.getCommitVersion() < cell.lock.info.getMinCommitTs()) {
+      boolean locked = cell.lock != null && cell.lock.info().getLockVersion() == startTs;
+      if (locked && request.getCommitVersion() < cell.lock.info().getMinCommitTs()) {
         return CommitResponse.newBuilder()
             .setError(
                 KeyError.newBuilder()
                     .setCommitTsExpired(
                         CommitTsExpired.newBuilder()
-                            .setMinCommitTs(cell.lock.info.getMinCommitTs())))
+                            .setMinCommitTs(cell.lock.info().getMinCommitTs())))
             .build();
       }
       if (!locked && cell.commitOf(startTs).isEmpty()) {
@@ -523,12 +480,12 @@ final class NaiveMvcc {
   }
 
   private static void end(Cell cell, long startTs, long commitTs) {
-    if (cell.lock == null || cell.lock.info.getLockVersion() != startTs) {
+    if (cell.lock == null || cell.lock.info().getLockVersion() != startTs) {
       return;
     }
     if (commitTs > 0) {
       cell.versions.put(
-          commitTs, new Version(startTs, cell.lock.info.getLockType(), cell.lock.value));
+          commitTs, new Version(startTs, cell.lock.info().getLockType(), cell.lock.value()));
     } else {
       cell.rolledBack.add(startTs);
     }
@@ -553,24 +510,27 @@ final class NaiveMvcc {
     Cell cell = cell(request.getPrimaryKey());
     long startTs = request.getLockTs();
     CheckTxnStatusResponse.Builder response = CheckTxnStatusResponse.newBuilder();
-    if (cell.lock != null && cell.lock.info.getLockVersion() == startTs) {
-      if (cell.lock.info.getUseAsyncCommit() && !request.getForceSyncCommit()) {
-        return response.setLockTtl(cell.lock.info.getLockTtl()).setLockInfo(cell.lock.info).build();
+    if (cell.lock != null && cell.lock.info().getLockVersion() == startTs) {
+      if (cell.lock.info().getUseAsyncCommit() && !request.getForceSyncCommit()) {
+        return response
+            .setLockTtl(cell.lock.info().getLockTtl())
+            .setLockInfo(cell.lock.info())
+            .build();
       }
-      if (physical(startTs) + cell.lock.info.getLockTtl() <= physical(request.getCurrentTs())) {
-        boolean pessimistic = cell.lock.info.getLockType() == Op.PessimisticLock;
+      if (physical(startTs) + cell.lock.info().getLockTtl() <= physical(request.getCurrentTs())) {
+        boolean pessimistic = cell.lock.info().getLockType() == Op.PessimisticLock;
         end(cell, startTs, 0);
         return response
             .setAction(pessimistic ? Action.TTLExpirePessimisticRollback : Action.TTLExpireRollback)
             .build();
       }
-      if (request.getCallerStartTs() > 0 && cell.lock.info.getMinCommitTs() > 0) {
-        LockInfo.Builder pushed = cell.lock.info.toBuilder();
+      if (request.getCallerStartTs() > 0 && cell.lock.info().getMinCommitTs() > 0) {
+        LockInfo.Builder pushed = cell.lock.info().toBuilder();
         pushed.setMinCommitTs(Math.max(pushed.getMinCommitTs(), request.getCallerStartTs() + 1));
-        cell.lock = new Lock(pushed.build(), cell.lock.value, cell.lock.generation);
+        cell.lock = new Lock(pushed.build(), cell.lock.value(), cell.lock.generation());
         response.setAction(Action.MinCommitTSPushed);
       }
-      return response.setLockTtl(cell.lock.info.getLockTtl()).build();
+      return response.setLockTtl(cell.lock.info().getLockTtl()).build();
     }
     if (cell.commitOf(startTs).isPresent()) {
       return response.setCommitVersion(cell.commitOf(startTs).get()).build();
@@ -605,22 +565,22 @@ final class NaiveMvcc {
 
   TxnHeartBeatResponse heartbeat(TxnHeartBeatRequest request) {
     Cell cell = cell(request.getPrimaryLock());
-    if (cell.lock == null || cell.lock.info.getLockVersion() != request.getStartVersion()) {
+    if (cell.lock == null || cell.lock.info().getLockVersion() != request.getStartVersion()) {
       return TxnHeartBeatResponse.newBuilder()
           .setError(KeyError.newBuilder().setTxnNotFound(TxnNotFound.getDefaultInstance()))
           .build();
     }
-    long ttl = Math.max(cell.lock.info.getLockTtl(), request.getAdviseLockTtl());
+    long ttl = Math.max(cell.lock.info().getLockTtl(), request.getAdviseLockTtl());
     cell.lock =
         new Lock(
-            cell.lock.info.toBuilder().setLockTtl(ttl).build(),
-            cell.lock.value,
-            cell.lock.generation);
+            cell.lock.info().toBuilder().setLockTtl(ttl).build(),
+            cell.lock.value(),
+            cell.lock.generation());
     return TxnHeartBeatResponse.newBuilder().setLockTtl(ttl).build();
   }
 
   LockInfo lock(ByteString key) {
-    return cell(key).lock.info;
+    return cell(key).lock.info();
   }
 
   long locks() {

@@ -6,7 +6,6 @@ import static io.arrowraft.server.ingest.ImportFixture.versions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
 import io.arrowraft.proto.eraftpb.ConfChangeType;
@@ -17,22 +16,14 @@ import io.arrowraft.proto.importsst.SSTMeta;
 import io.arrowraft.proto.importsst.WriteResponse;
 import io.arrowraft.proto.ingest.CopyToReplicasRequest;
 import io.arrowraft.proto.ingest.ImportCopiesGrpc;
-import io.arrowraft.proto.ingest.ReceiveRequest;
-import io.arrowraft.proto.ingest.ReceiveResponse;
-import io.arrowraft.proto.ingest.SinceRequest;
-import io.arrowraft.proto.ingest.SinceResponse;
-import io.arrowraft.proto.ingest.StagedFilesGrpc;
 import io.arrowraft.proto.kvrpcpb.Context;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.Region;
 import io.arrowraft.proto.pdpb.ChangePeer;
 import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
-import io.arrowraft.proto.store.StagedFile;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.RpcException;
-import io.arrowraft.runtime.rpc.RpcReceiver;
 import io.arrowraft.runtime.rpc.RpcStatus;
-import io.arrowraft.runtime.rpc.RpcStream;
 import io.arrowraft.server.consistency.ConsistencyReport;
 import io.arrowraft.server.fakes.RecordingStream;
 import io.arrowraft.server.flow.FlowController;
@@ -41,7 +32,6 @@ import io.arrowraft.server.grants.GrantGuard;
 import io.arrowraft.server.ingest.ImportFixture;
 import io.arrowraft.server.ingest.ImportServices;
 import io.arrowraft.server.ingest.IngestConfig;
-import io.arrowraft.server.ingest.ReplicaFiles;
 import io.arrowraft.server.ingest.StagedFiles;
 import io.arrowraft.server.region.CollectStep;
 import io.arrowraft.server.region.RegionContext;
@@ -52,11 +42,8 @@ import io.arrowraft.storage.engine.ColumnFamily;
 import io.arrowraft.storage.mvcc.MvccKeys;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -68,74 +55,10 @@ class IngestClusterTest {
   private static final String[] LONG_AND_SHORT = {"k1", "v1", "k2", "x".repeat(300)};
 
   private final RegionTestCluster cluster = RegionTestCluster.started(7, RegionConfig.defaults());
-  private final TreeMap<Long, ImportFixture> imports = new TreeMap<>();
-  private final TreeMap<Long, StagedFiles> files = new TreeMap<>();
-  private final TreeMap<Long, Boolean> unreachable = new TreeMap<>();
-  private final TreeMap<Long, UnaryOperator<ReceiveRequest>> inTransit = new TreeMap<>();
-
-  /** A stream that delivers each message immediately, after applying {@code change} to it. */
-  private record Pipe<T>(RpcReceiver<T> to, UnaryOperator<T> change) implements RpcStream<T> {
-    @Override
-    public void send(T message) {
-      to.onMessage(change.apply(message));
-    }
-
-    @Override
-    public boolean isReady() {
-      return true;
-    }
-
-    @Override
-    public void request(int count) {}
-
-    @Override
-    public void complete() {
-      to.onComplete();
-    }
-
-    @Override
-    public void fail(RpcException failure) {
-      to.onError(failure);
-    }
-  }
+  private final InProcessReplicaFiles stores = new InProcessReplicaFiles();
 
   IngestClusterTest() {
     cluster.nodes.values().forEach(this::serve);
-  }
-
-  /** In-process implementation of the store-to-store calls for staged files. */
-  private final class OtherStores implements ReplicaFiles {
-    @Override
-    public CompletionStage<RpcStream<ReceiveRequest>> send(
-        long storeId, Duration timeout, RpcReceiver<ReceiveResponse> responses) {
-      if (unreachable.containsKey(storeId)) {
-        return CompletableFuture.failedFuture(new IllegalStateException("store is unreachable"));
-      }
-      UnaryOperator<ReceiveRequest> change =
-          inTransit.getOrDefault(storeId, UnaryOperator.identity());
-      RpcReceiver<ReceiveRequest> store =
-          imports
-              .get(storeId)
-              .open(
-                  StagedFilesGrpc.getReceiveMethod(),
-                  new Pipe<>(responses, UnaryOperator.identity()));
-      return CompletableFuture.completedFuture(new Pipe<>(store, change));
-    }
-
-    @Override
-    public CompletionStage<List<String>> hold(long store, List<StagedFile> requested) {
-      return unreachable.containsKey(store)
-          ? CompletableFuture.failedFuture(new IllegalStateException("store is unreachable"))
-          : CompletableFuture.completedFuture(files.get(store).hold(requested));
-    }
-
-    @Override
-    public CompletionStage<Long> since(long store, ByteString uuid) {
-      return imports
-          .get(store)
-          .call(StagedFilesGrpc.getSinceMethod(), SinceRequest.newBuilder().setUuid(uuid).build())
-          .thenApply(SinceResponse::getSeconds);
-    }
   }
 
   private void serve(RegionTestCluster.Node node) {
@@ -151,11 +74,11 @@ class IngestClusterTest {
                 new MaxTsLimit(cluster.world, () -> CompletableFuture.completedFuture(TS)),
                 RewriteRecorder.NONE,
                 GrantGuard.NONE),
-            new OtherStores(),
+            stores,
             environment.loops().newLoop("import-timers"));
     services.start();
-    imports.put(node.id, new ImportFixture(services));
-    files.put(node.id, new StagedFiles(node.engine, IngestConfig.defaults(), cluster.world));
+    stores.imports.put(node.id, new ImportFixture(services));
+    stores.files.put(node.id, new StagedFiles(node.engine, IngestConfig.defaults(), cluster.world));
   }
 
   @Test
@@ -194,7 +117,7 @@ class IngestClusterTest {
     long victim = followers().get(0);
     AtomicInteger chunks = new AtomicInteger();
     // Only the second file is corrupt, so that the first one has to be discarded.
-    inTransit.put(
+    stores.inTransit.put(
         victim,
         message ->
             message.hasData() && chunks.incrementAndGet() == 2
@@ -212,11 +135,11 @@ class IngestClusterTest {
 
   @Test
   void unreachableStoreDoesNotPreventTheOtherCopyOrALaterOne() {
-    unreachable.put(followers().get(0), true);
+    stores.unreachable.put(followers().get(0), true);
     List<SSTMeta> metas = upload(cluster.leaderOf(1).id, TS, "a", LONG_AND_SHORT);
 
     assertThat(copy(cluster.leaderOf(1).id, "a")).containsExactly(followers().get(1));
-    unreachable.clear();
+    stores.unreachable.clear();
     assertThat(copy(cluster.leaderOf(1).id, "a")).containsExactly(followers().get(0));
 
     assertIngestedEverywhere(metas);
@@ -243,7 +166,7 @@ class IngestClusterTest {
         CopyToReplicasRequest.newBuilder().setMeta(meta(id, region())).build();
     return cluster
         .world
-        .await(imports.get(store).call(ImportCopiesGrpc.getCopyToReplicasMethod(), request))
+        .await(stores.imports.get(store).call(ImportCopiesGrpc.getCopyToReplicasMethod(), request))
         .getStoreIdsList();
   }
 
@@ -267,7 +190,7 @@ class IngestClusterTest {
     Region region = region();
     for (RegionTestCluster.Node node : cluster.nodes.values()) {
       RecordingStream<RawWriteResponse> responses =
-          imports.get(node.id).rawWrite(meta("r", region), raw(0, 0, "a", "1", "b", "2"));
+          stores.imports.get(node.id).rawWrite(meta("r", region), raw(0, 0, "a", "1", "b", "2"));
       cluster.world.until("staged", Duration.ofSeconds(5), responses::isCompleted);
     }
     List<SSTMeta> metas = List.of(rawMeta(region));
@@ -291,7 +214,7 @@ class IngestClusterTest {
     List<SSTMeta> metas = stage("a", "k1", "v1");
     RegionTestCluster.Node old = cluster.leaderOf(1);
     cluster.isolate(old);
-    unreachable.put(old.id, true);
+    stores.unreachable.put(old.id, true);
     RegionTestCluster.Node next = cluster.leaderOf(1);
     assertThat(next).isNotSameAs(old);
 
@@ -370,7 +293,7 @@ class IngestClusterTest {
   void rejectsSecondIngestOfFileBeingIngested() {
     cluster.mustPut(1, "a", "v");
     List<SSTMeta> metas = stage("a", "k1", "v1");
-    ImportFixture leader = imports.get(cluster.leaderOf(1).id);
+    ImportFixture leader = stores.imports.get(cluster.leaderOf(1).id);
 
     var first = leader.ingest(context(region()), metas);
     var again = leader.ingest(context(region()), metas);
@@ -406,7 +329,7 @@ class IngestClusterTest {
     for (RegionTestCluster.Node node : cluster.nodes.values()) {
       String value = node == follower ? "v2" : "v1";
       RecordingStream<WriteResponse> responses =
-          imports.get(node.id).write(meta("a", region()), versions(TS, "k1", value));
+          stores.imports.get(node.id).write(meta("a", region()), versions(TS, "k1", value));
       cluster.world.until("staged", Duration.ofSeconds(5), responses::isCompleted);
       metas = node == leader ? responses.sent().get(0).getMetasList() : metas;
     }
@@ -418,7 +341,7 @@ class IngestClusterTest {
   @Test
   void rejectsIngestUntilMajorityConfirmsFiles() {
     List<SSTMeta> metas = stage("a", "k1", "v1");
-    cluster.followersOf(1).forEach(node -> unreachable.put(node.id, true));
+    cluster.followersOf(1).forEach(node -> stores.unreachable.put(node.id, true));
 
     assertThat(ingest(metas).getError().getServerIsBusy().getReason()).contains("only 1 of 3");
   }
@@ -428,7 +351,7 @@ class IngestClusterTest {
     RegionTestCluster.Node follower = cluster.followersOf(1).get(0);
     List<SSTMeta> metas = stage("a", "k1", "v1");
     cluster.isolate(follower);
-    unreachable.put(follower.id, true);
+    stores.unreachable.put(follower.id, true);
     follower.engine.sortedFiles().delete(follower.engine.sortedFiles().names().get(0));
     assertThat(ingest(metas).hasError()).isFalse();
 
@@ -448,7 +371,7 @@ class IngestClusterTest {
     RegionTestCluster.Node follower = cluster.followersOf(1).get(0);
     List<SSTMeta> metas = stage("a", "k1", "v1");
     cluster.crash(follower);
-    unreachable.put(follower.id, true);
+    stores.unreachable.put(follower.id, true);
     assertThat(ingest(metas).hasError()).isFalse();
     cluster.mustPut(1, "z", "v");
 
@@ -469,7 +392,7 @@ class IngestClusterTest {
         .rootCause()
         .hasMessageContaining("has fallen behind the GC safe point");
     RecordingStream<WriteResponse> late =
-        imports.get(leader.id).write(meta("b", region()), versions(TS, "k1", "v1"));
+        stores.imports.get(leader.id).write(meta("b", region()), versions(TS, "k1", "v1"));
     cluster.world.until("refused", Duration.ofSeconds(5), () -> late.failure() != null);
     assertThat(late.failure().status()).isEqualTo(RpcStatus.FAILED_PRECONDITION);
     assertThat(leader.engine.get(ColumnFamily.WRITE, version("k1"))).isNull();
@@ -514,7 +437,7 @@ class IngestClusterTest {
     List<SSTMeta> metas = List.of();
     for (var peer : region.getPeersList()) {
       RecordingStream<RawWriteResponse> responses =
-          imports.get(peer.getStoreId()).rawWrite(meta("t", region), raw(60, 0, "k", "v"));
+          stores.imports.get(peer.getStoreId()).rawWrite(meta("t", region), raw(60, 0, "k", "v"));
       cluster.world.until("staged", Duration.ofSeconds(5), responses::isCompleted);
       List<SSTMeta> echoed = responses.sent().get(0).getMetasList();
       assertThat(metas.isEmpty() || metas.equals(echoed)).as("the same on all stores").isTrue();
@@ -534,7 +457,7 @@ class IngestClusterTest {
         cluster.split(1, "m").stream().filter(each -> each.getId() != 1).findFirst().orElseThrow();
 
     RecordingStream<RawWriteResponse> responses =
-        imports.get(lagging.id).rawWrite(meta("t", added), raw(60, 0, "k", "v"));
+        stores.imports.get(lagging.id).rawWrite(meta("t", added), raw(60, 0, "k", "v"));
     cluster.world.run(Duration.ofSeconds(1));
     assertThat(responses.isCompleted()).isFalse();
     cluster.heal();
@@ -573,7 +496,7 @@ class IngestClusterTest {
 
   private List<SSTMeta> upload(long store, long timestamp, String id, String... pairs) {
     RecordingStream<WriteResponse> responses =
-        imports.get(store).write(meta(id, region()), versions(timestamp, pairs));
+        stores.imports.get(store).write(meta(id, region()), versions(timestamp, pairs));
     cluster.world.until("staged", Duration.ofSeconds(5), responses::isCompleted);
     return responses.sent().get(0).getMetasList();
   }
@@ -589,7 +512,8 @@ class IngestClusterTest {
   /** Sends the ingest request, retrying until the leader is ready, as clients do. */
   private IngestResponse ingestAt(
       RegionTestCluster.Node node, Context context, List<SSTMeta> metas) {
-    IngestResponse response = cluster.world.await(imports.get(node.id).ingest(context, metas));
+    IngestResponse response =
+        cluster.world.await(stores.imports.get(node.id).ingest(context, metas));
     if (!response.getError().hasStaleCommand()) {
       return response;
     }

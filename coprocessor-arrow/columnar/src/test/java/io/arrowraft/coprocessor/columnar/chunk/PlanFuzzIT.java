@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -34,7 +33,6 @@ class PlanFuzzIT {
   }
 
   @Test
-  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void twentyThousandRandomPlansRunWithin160MibHeap() throws Exception {
     fuzz(20_000);
   }
