@@ -16,15 +16,16 @@ import io.arrowraft.server.ingest.StagedFiles;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** The store-to-store calls for staged files, with faults. All maps are keyed by store ID. */
+/** The store-to-store calls for staged files, with faults. All keys are store IDs. */
 final class InProcessReplicaFiles implements ReplicaFiles {
   final TreeMap<Long, ImportFixture> imports = new TreeMap<>();
   final TreeMap<Long, StagedFiles> files = new TreeMap<>();
-  final TreeMap<Long, Boolean> unreachable = new TreeMap<>();
+  final TreeSet<Long> unreachable = new TreeSet<>();
   final TreeMap<Long, UnaryOperator<ReceiveRequest>> inTransit = new TreeMap<>();
 
   /** A stream that delivers each message immediately, after applying {@code change} to it. */
@@ -56,7 +57,7 @@ final class InProcessReplicaFiles implements ReplicaFiles {
   @Override
   public CompletionStage<RpcStream<ReceiveRequest>> send(
       long storeId, Duration timeout, RpcReceiver<ReceiveResponse> responses) {
-    if (unreachable.containsKey(storeId)) {
+    if (unreachable.contains(storeId)) {
       return CompletableFuture.failedFuture(new IllegalStateException("store is unreachable"));
     }
     UnaryOperator<ReceiveRequest> change =
@@ -72,7 +73,7 @@ final class InProcessReplicaFiles implements ReplicaFiles {
 
   @Override
   public CompletionStage<List<String>> hold(long store, List<StagedFile> requested) {
-    return unreachable.containsKey(store)
+    return unreachable.contains(store)
         ? CompletableFuture.failedFuture(new IllegalStateException("store is unreachable"))
         : CompletableFuture.completedFuture(files.get(store).hold(requested));
   }

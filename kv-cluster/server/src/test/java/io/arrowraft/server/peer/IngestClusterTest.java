@@ -135,7 +135,7 @@ class IngestClusterTest {
 
   @Test
   void unreachableStoreDoesNotPreventTheOtherCopyOrALaterOne() {
-    stores.unreachable.put(followers().get(0), true);
+    stores.unreachable.add(followers().get(0));
     List<SSTMeta> metas = upload(cluster.leaderOf(1).id, TS, "a", LONG_AND_SHORT);
 
     assertThat(copy(cluster.leaderOf(1).id, "a")).containsExactly(followers().get(1));
@@ -214,7 +214,7 @@ class IngestClusterTest {
     List<SSTMeta> metas = stage("a", "k1", "v1");
     RegionTestCluster.Node old = cluster.leaderOf(1);
     cluster.isolate(old);
-    stores.unreachable.put(old.id, true);
+    stores.unreachable.add(old.id);
     RegionTestCluster.Node next = cluster.leaderOf(1);
     assertThat(next).isNotSameAs(old);
 
@@ -341,7 +341,7 @@ class IngestClusterTest {
   @Test
   void rejectsIngestUntilMajorityConfirmsFiles() {
     List<SSTMeta> metas = stage("a", "k1", "v1");
-    cluster.followersOf(1).forEach(node -> stores.unreachable.put(node.id, true));
+    cluster.followersOf(1).forEach(node -> stores.unreachable.add(node.id));
 
     assertThat(ingest(metas).getError().getServerIsBusy().getReason()).contains("only 1 of 3");
   }
@@ -351,7 +351,7 @@ class IngestClusterTest {
     RegionTestCluster.Node follower = cluster.followersOf(1).get(0);
     List<SSTMeta> metas = stage("a", "k1", "v1");
     cluster.isolate(follower);
-    stores.unreachable.put(follower.id, true);
+    stores.unreachable.add(follower.id);
     follower.engine.sortedFiles().delete(follower.engine.sortedFiles().names().get(0));
     assertThat(ingest(metas).hasError()).isFalse();
 
@@ -371,7 +371,7 @@ class IngestClusterTest {
     RegionTestCluster.Node follower = cluster.followersOf(1).get(0);
     List<SSTMeta> metas = stage("a", "k1", "v1");
     cluster.crash(follower);
-    stores.unreachable.put(follower.id, true);
+    stores.unreachable.add(follower.id);
     assertThat(ingest(metas).hasError()).isFalse();
     cluster.mustPut(1, "z", "v");
 
