@@ -12,6 +12,9 @@ final class LatestSnapshot extends AbstractEventListener {
   private SharedSnapshot latest;
   private boolean ended;
 
+  /** Whether a compaction has completed since the last snapshot was taken. */
+  private boolean compacted;
+
   LatestSnapshot() {
     super(EnabledEventCallback.ON_COMPACTION_COMPLETED);
   }
@@ -25,6 +28,12 @@ final class LatestSnapshot extends AbstractEventListener {
       return latest.retain();
     }
     drop();
+    if (compacted) {
+      compacted = false;
+      // A trivial move can leave tombstones in the last level, and RocksDB compacts such files only
+      // after a snapshot is released. Without further writes, the one taken below never would be.
+      engine.db().releaseSnapshot(engine.db().getSnapshot());
+    }
     engine.enter();
     SharedSnapshot taken;
     try {
@@ -52,7 +61,8 @@ final class LatestSnapshot extends AbstractEventListener {
   }
 
   @Override
-  public void onCompactionCompleted(RocksDB db, CompactionJobInfo compaction) {
+  public synchronized void onCompactionCompleted(RocksDB db, CompactionJobInfo compaction) {
+    compacted = true;
     drop();
   }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
@@ -104,8 +105,17 @@ class TombstoneCostTest {
     assertThat(steps).isLessThan(STEPS_MAX);
   }
 
-  @Test
-  void lockScanSkipsTombstonesOfUnderOneFifthOfReleasedLocks() throws RocksDBException {
+  /**
+   * Applies a burst of writes without reading, as a follower does, and then only reads. A delayed
+   * flush writes the tombstones into one file, which moves to the empty last level unchanged.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lockScanSkipsTombstonesOfUnderOneFifthOfReleasedLocks(boolean delayFlushes)
+      throws RocksDBException {
+    if (delayFlushes) {
+      engine.db().pauseBackgroundWork();
+    }
     for (int i = 0; i < LOCKS_TAKEN; i += 1_000) {
       WriteBatch locks = new WriteBatch();
       WriteBatch unlocks = new WriteBatch();
@@ -117,10 +127,14 @@ class TombstoneCostTest {
       engine.write(locks, false);
       engine.write(unlocks, false);
     }
+    if (delayFlushes) {
+      engine.db().continueBackgroundWork();
+    }
+    awaitBackgroundWork();
 
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (stepsOfLockScan() > LOCKS_TAKEN / 5 && System.nanoTime() < deadline) {
-      Thread.onSpinWait(); // wait for background flushes and compactions
+    while (stepsOfLockScan() >= LOCKS_TAKEN / 5 && System.nanoTime() < deadline) {
+      Thread.onSpinWait(); // wait for the compaction that the first scan triggers
     }
     assertThat(stepsOfLockScan()).isLessThan(LOCKS_TAKEN / 5);
   }
@@ -143,10 +157,7 @@ class TombstoneCostTest {
       }
       engine.write(locks, false);
       flush(LOCK);
-      long deadline = System.nanoTime() + TIMEOUT.toNanos();
-      while (isCompacting() && System.nanoTime() < deadline) {
-        Thread.onSpinWait();
-      }
+      awaitBackgroundWork();
     }
 
     String amplification =
@@ -157,8 +168,16 @@ class TombstoneCostTest {
     assertThat(Double.parseDouble(amplification)).isLessThan(8);
   }
 
-  private boolean isCompacting() throws RocksDBException {
-    return engine.db().getLongProperty(engine.handle(LOCK), "rocksdb.compaction-pending")
+  private void awaitBackgroundWork() throws RocksDBException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (hasBackgroundWork() && System.nanoTime() < deadline) {
+      Thread.onSpinWait();
+    }
+  }
+
+  private boolean hasBackgroundWork() throws RocksDBException {
+    return engine.db().getLongProperty(engine.handle(LOCK), "rocksdb.num-immutable-mem-table")
+            + engine.db().getLongProperty(engine.handle(LOCK), "rocksdb.compaction-pending")
             + engine.db().getLongProperty("rocksdb.num-running-compactions")
         > 0;
   }
@@ -166,7 +185,8 @@ class TombstoneCostTest {
   private long stepsOfLockScan() throws RocksDBException {
     return steps(
         () -> {
-          try (var locks = engine.iterator(LOCK, IterateOptions.all())) {
+          try (var snapshot = engine.snapshot();
+              var locks = snapshot.iterator(LOCK, IterateOptions.all())) {
             assertThat(locks.seekToFirst()).isFalse();
           }
         });
