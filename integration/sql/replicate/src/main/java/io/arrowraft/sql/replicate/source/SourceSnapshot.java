@@ -12,9 +12,6 @@ import java.util.function.Function;
 
 /** Several connections that read the source at the same binlog position. */
 public final class SourceSnapshot implements AutoCloseable {
-  private static final int LOCK_SECONDS_MAX = 2;
-  private static final int ATTEMPTS_MAX = 300;
-  private static final int LOCK_WAIT_TIMEOUT = 1205;
   private static final Duration TURN_TIMEOUT = Duration.ofDays(1);
 
   private final List<SourceServer> connections = new CopyOnWriteArrayList<>();
@@ -34,7 +31,7 @@ public final class SourceSnapshot implements AutoCloseable {
       SourceAddress address, int size, SourcePosition like, Consumer<String> notes)
       throws InterruptedException {
     SourceSnapshot snapshot = new SourceSnapshot(size);
-    try (SourceServer lock = new SourceServer(address)) {
+    try {
       for (int i = 0; i < size; i++) {
         SourceServer reader = new SourceServer(address);
         snapshot.connections.add(reader);
@@ -42,11 +39,15 @@ public final class SourceSnapshot implements AutoCloseable {
         reader.query(
             reader.isMariaDb() ? "SET max_statement_time = 0" : "SET max_execution_time = 0");
       }
-      acquire(lock, notes);
-      snapshot.connections.forEach(
-          reader -> reader.query("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY"));
-      SourcePosition locked = lock.positionLike(like);
-      lock.query("UNLOCK TABLES");
+      SourcePosition locked =
+          new GlobalReadLock(address, notes)
+              .run(
+                  lock -> {
+                    snapshot.connections.forEach(
+                        reader ->
+                            reader.query("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY"));
+                    return lock.positionLike(like);
+                  });
       snapshot.connections.forEach(reader -> reader.query("SAVEPOINT unlocked"));
       snapshot.idle.addAll(snapshot.connections);
       snapshot.position = locked;
@@ -55,43 +56,6 @@ public final class SourceSnapshot implements AutoCloseable {
       if (snapshot.position == null) {
         snapshot.close();
       }
-    }
-  }
-
-  /**
-   * The lock waits for running statements, and writers wait behind it, so long ones are avoided.
-   */
-  private static void acquire(SourceServer lock, Consumer<String> notes)
-      throws InterruptedException {
-    lock.query("SET lock_wait_timeout = " + LOCK_SECONDS_MAX);
-    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      String slow =
-          lock.value(
-              "SELECT id FROM information_schema.processlist WHERE command IN ('Query', 'Execute') AND info IS NOT NULL"
-                  + " AND user <> 'system user' AND time >= "
-                  + LOCK_SECONDS_MAX);
-      if (slow.isEmpty() && tryLock(lock)) {
-        return;
-      } else if (attempt == 0) {
-        notes.accept(
-            "The snapshot waits for long statements in the source. SHOW PROCESSLIST lists them.");
-      }
-      Thread.sleep(1000);
-    }
-    throw new SourceException(
-        "Long statements in the source prevent a snapshot. Stop them, or use a replica as the source.",
-        null);
-  }
-
-  private static boolean tryLock(SourceServer lock) {
-    try {
-      lock.query("FLUSH TABLES WITH READ LOCK");
-      return true;
-    } catch (SourceException failure) {
-      if (failure.errorNumber() != LOCK_WAIT_TIMEOUT) {
-        throw failure;
-      }
-      return false;
     }
   }
 
