@@ -9,7 +9,6 @@ import io.arrowraft.spark.extensions.StreamResumeCheck;
 import io.arrowraft.spark.extensions.StreamStartRule;
 import io.arrowraft.spark.extensions.workarounds.CharAsStringRule;
 import io.arrowraft.spark.extensions.workarounds.CharPaddingRule;
-import io.arrowraft.spark.extensions.workarounds.CollatedPatternsRule;
 import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
 import io.arrowraft.spark.extensions.workarounds.FieldLengthsRule;
 import io.arrowraft.spark.extensions.workarounds.FilterOrderRule;
@@ -60,7 +59,6 @@ public final class TikvSessionExtensions
     extensions.injectResolutionRule(session -> new ChangeFeedOptionRule());
     extensions.injectResolutionRule(session -> new PlanTargetRule());
     extensions.injectResolutionRule(session -> new CharAsStringRule());
-    extensions.injectResolutionRule(session -> new CollatedPatternsRule());
     extensions.injectResolutionRule(session -> new MetadataColumnRules.Hide());
     extensions.injectCheckRule(StreamResumeCheck::new);
     // Post-hoc resolution rules run after Spark has rewritten UPDATE, DELETE and MERGE, and before

@@ -86,7 +86,7 @@ public record Column(
 
   /**
    * Returns the type of the column's values, which differs from the declared type for unsigned
-   * integers and for strings with a length.
+   * integers and for strings with a length or a collation of MySQL.
    */
   public DataType type() {
     return declared.valueType();

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
  * <p>Lengths follow Spark's rules. A value may exceed the length only by trailing spaces, which are
  * then removed. A CHAR value is padded with spaces to its length.
  *
+ * <p>A collation of MySQL is a rule of the column, like the length: keys, constraints and the SQL
+ * server apply it, but the values are plain strings. A collation of Spark is part of the {@link
+ * #valueType}.
+ *
  * @param length the maximum length in Unicode code points; empty if there is no limit
  * @param padded whether the type is CHAR
  * @param collation the name of a {@link Collation}, or of another collation of Spark, which only
@@ -35,8 +39,9 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
       Pattern.compile(
           "(?:STRING|(VAR)?CHAR\\s*\\(\\s*([0-9]{1,10})\\s*\\))(?:\\s+COLLATE\\s+(\\w+))?");
   private static final Map<String, Collation> COLLATIONS =
-      Stream.of(Collation.values())
-          .flatMap(each -> Stream.of(each.name(), each.sparkName()))
+      Stream.concat(
+              Stream.of(Collation.values()).map(Collation::name),
+              Collation.OF_SPARK.keySet().stream())
           .distinct()
           .collect(
               Collectors.toUnmodifiableMap(
@@ -48,7 +53,11 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
           .distinct()
           .collect(
               Collectors.toUnmodifiableMap(
-                  name -> name, name -> of(OptionalInt.empty(), false, Optional.of(name))));
+                  name -> name,
+                  name ->
+                      isOfMysql(name)
+                          ? DataType.STRING
+                          : of(OptionalInt.empty(), false, Optional.of(name))));
 
   private static final int SHOWN_CHARACTERS = 60;
 
@@ -92,6 +101,22 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
         : Optional.empty();
   }
 
+  /** Returns the collation of a type if it is one of MySQL's, which Spark does not see. */
+  public static Optional<Collation> mysqlCollationOf(DataType type) {
+    return type instanceof TextType text
+        ? text.collation.filter(TextType::isOfMysql).map(COLLATIONS::get)
+        : Optional.empty();
+  }
+
+  private static boolean isOfMysql(String collation) {
+    return COLLATIONS.containsKey(collation) && !Collation.OF_SPARK.containsKey(collation);
+  }
+
+  /** Returns a string type with the same collation and no length. */
+  public DataType withoutLength() {
+    return of(OptionalInt.empty(), false, collation);
+  }
+
   /** Returns a string type with the same length and another collation. */
   public static DataType withCollation(DataType type, Optional<String> collation) {
     return type instanceof TextType text
@@ -113,11 +138,11 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
     return Optional.of(of(OptionalInt.of(length), parts.group(1) == null, collation));
   }
 
-  /** Returns STRING with this type's collation. The length applies only to writes. */
+  /** Returns STRING, with this type's collation if it is one of Spark's. */
   @Override
   public DataType valueType() {
     DataType known = VALUE_TYPES.get(collation.orElse(BINARY_COLLATION));
-    return known != null ? known : of(OptionalInt.empty(), false, collation);
+    return known != null ? known : withoutLength();
   }
 
   @Override

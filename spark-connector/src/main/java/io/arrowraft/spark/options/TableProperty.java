@@ -21,6 +21,10 @@ public enum TableProperty {
       true,
       "Makes the column with this name a generated or identity column. The value is the clause that"
           + " follows `GENERATED`, such as `ALWAYS AS (price * quantity)`."),
+  MYSQL_COLLATION(
+      "mysql.collation.",
+      false,
+      "In `CREATE TABLE`, gives the string column with this name a collation of MySQL, which keys, constraints and the SQL server apply. `SHOW CREATE TABLE` prints it."),
   INDEX("index.", true, "Comma-separated columns of the secondary index with this name."),
   UNIQUE(
       "unique.",

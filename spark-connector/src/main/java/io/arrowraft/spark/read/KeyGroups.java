@@ -40,6 +40,8 @@ record KeyGroups(ScanSpec spec, Column column, List<Expression.Literal> values) 
     return spec.schema().primaryKeyColumns().stream()
         .findFirst()
         .filter(column -> column.type().isInteger() || column.type().equals(DataType.STRING))
+        // Under a collation, 'a' and 'A' have the same key range, but are two groups for Spark.
+        .filter(column -> column.collation().isEmpty())
         .filter(column -> spec.outputs().contains(reference(spec, column).index()))
         .flatMap(column -> listed(spec, column).map(values -> new KeyGroups(spec, column, values)));
   }

@@ -232,7 +232,7 @@ public final class TikvScanBuilder
     }
     Map<Integer, DataType> pruned = new HashMap<>();
     for (StructField field : required.fields()) {
-      // The SQL server reads collated columns as binary strings.
+      // The SQL server reads columns with a Spark collation as binary strings.
       schema
           .column(field.name())
           .filter(

@@ -96,7 +96,10 @@ record TikvStatistics(
             found ->
                 TikvColumnStatistics.of(
                     found,
-                    ValueRanges.of(spec.schema(), column, spec.filters().conditions()),
+                    ValueRanges.of(
+                        spec.schema(),
+                        ValueRanges.inByteOrder(column),
+                        spec.filters().conditions()),
                     filtered));
   }
 

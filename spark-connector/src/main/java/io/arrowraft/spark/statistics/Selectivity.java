@@ -38,8 +38,9 @@ public record Selectivity(TableSchema schema, TableStatistics statistics, long r
     List<Expression> others = new ArrayList<>(conditions);
     for (Column column : schema.columns()) {
       Optional<ColumnDistribution> known = statistics.of(column);
-      if (known.isPresent() && others.removeIf(each -> ValueRanges.express(schema, column, each))) {
-        selectivities.add(known.get().fraction(ValueRanges.of(schema, column, conditions), rows));
+      Column bytes = ValueRanges.inByteOrder(column);
+      if (known.isPresent() && others.removeIf(each -> ValueRanges.express(schema, bytes, each))) {
+        selectivities.add(known.get().fraction(ValueRanges.of(schema, bytes, conditions), rows));
       }
     }
     double guessed = 1;
@@ -70,7 +71,7 @@ public record Selectivity(TableSchema schema, TableStatistics statistics, long r
         .anyMatch(
             column ->
                 statistics.of(column).isPresent()
-                    && ValueRanges.express(schema, column, condition));
+                    && ValueRanges.express(schema, ValueRanges.inByteOrder(column), condition));
   }
 
   private double ofOne(Expression condition) {

@@ -168,16 +168,6 @@ public enum ScalarFunction {
 
   SORT_KEY(112, CollationFunction.sortKey()),
   FOLD(113, CollationFunction.fold()),
-  IS_PRINTABLE_ASCII(
-      114,
-      new LambdaFunction(
-          "IS_PRINTABLE_ASCII",
-          DataType.BOOLEAN,
-          (arguments, result) -> {
-            RowFunction.Utf8Value text = arguments.text(0);
-            result.set(CollationFunction.isPrintableAscii(text.array(), text.length()) ? 1L : 0L);
-          },
-          DataType.Kind.STRING)),
 
   FLOOR(120, new FloorOrCeil("FLOOR", RoundingMode.FLOOR)),
   CEIL(121, new FloorOrCeil("CEIL", RoundingMode.CEILING)),
@@ -313,7 +303,7 @@ public enum ScalarFunction {
       case BITWISE_AND, BITWISE_OR, BITWISE_XOR, BITWISE_NOT -> false;
       case STARTS_WITH, ENDS_WITH, CONTAINS, LIKE, CHAR_LENGTH, BIT_LENGTH, SUBSTRING -> false;
       case CONCAT, UPPER, LOWER, TRIM, LTRIM, RTRIM, LPAD, RPAD, OVERLAY, TRANSLATE -> false;
-      case SORT_KEY, FOLD, IS_PRINTABLE_ASCII -> false;
+      case SORT_KEY, FOLD -> false;
       case TEXT_OF, BYTES_OF, MD5, SHA1, SHA2, CRC32, HLL_REGISTER -> false;
       case YEAR, QUARTER, MONTH, DAY, DAY_OF_YEAR, DAY_OF_WEEK, WEEK, YEAR_OF_WEEK -> false;
       case DATE_ADD, DATE_DIFF, TRUNC, HOUR, MINUTE, SECOND, DATE_OF, MIDNIGHT, AT_ZONE -> false;

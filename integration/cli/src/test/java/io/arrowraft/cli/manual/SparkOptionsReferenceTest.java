@@ -50,6 +50,7 @@ class SparkOptionsReferenceTest {
                         property.definesTable()
                             ? "`TBLPROPERTIES` or write option"
                             : property == TableProperty.COLUMNAR
+                                    || property == TableProperty.MYSQL_COLLATION
                                 ? "`TBLPROPERTIES`"
                                 : "The connector",
                         property.description()))

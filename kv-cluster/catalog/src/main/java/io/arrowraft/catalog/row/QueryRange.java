@@ -6,9 +6,9 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.DataType;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.PrimaryKey;
+import io.arrowraft.table.TextType;
 import io.arrowraft.table.encoding.KeyBuilder;
 import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
@@ -113,8 +113,8 @@ public final class QueryRange {
       Object value = values.get(i);
       if (value instanceof RowQuery.ExactText exact) {
         value = exact.text();
-        if (column.declared().kind() == DataType.Kind.STRING) {
-          column = Column.of(column.id(), column.name(), column.type(), true);
+        if (column.declared() instanceof TextType text) {
+          column = Column.of(column.id(), column.name(), text.withoutLength(), true);
         }
       }
       Object canonical = codec.canonical(List.of(column), Collections.singletonList(value)).get(0);

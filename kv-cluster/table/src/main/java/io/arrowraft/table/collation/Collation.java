@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.function.IntConsumer;
@@ -18,29 +19,50 @@ import java.util.stream.IntStream;
 @SuppressWarnings("ImmutableEnumChecker") // The tables are immutable, and only loaded late.
 public enum Collation {
   /** MySQL's default. Ignores case and accents. */
-  UTF8MB4_0900_AI_CI("UNICODE_CI_AI", "uca-9.0.0"),
+  UTF8MB4_0900_AI_CI(Padding.NO_PAD, "uca-9.0.0"),
   /** Ignores case. */
-  UTF8MB4_0900_AS_CI("UNICODE_CI", "uca-9.0.0", "uca-9.0.0-2"),
+  UTF8MB4_0900_AS_CI(Padding.NO_PAD, "uca-9.0.0", "uca-9.0.0-2"),
   /** Sorts alphabetically, and distinguishes case and accents. */
-  UTF8MB4_0900_AS_CS("UNICODE", "uca-9.0.0", "uca-9.0.0-2", "uca-9.0.0-3"),
+  UTF8MB4_0900_AS_CS(Padding.NO_PAD, "uca-9.0.0", "uca-9.0.0-2", "uca-9.0.0-3"),
   /** Ignores case, accents and trailing spaces. All characters above U+FFFF are equal. */
-  UTF8MB4_UNICODE_CI("UNICODE_CI_AI_RTRIM", "uca-4.0.0"),
+  UTF8MB4_UNICODE_CI(Padding.PAD_SPACE, "uca-4.0.0"),
   /** Ignores case, accents and trailing spaces. */
-  UTF8MB4_UNICODE_520_CI("UNICODE_CI_AI_RTRIM", "uca-5.2.0"),
+  UTF8MB4_UNICODE_520_CI(Padding.PAD_SPACE, "uca-5.2.0"),
   /** Like {@link #UTF8MB4_UNICODE_CI}, but compares one character at a time. */
-  UTF8MB4_GENERAL_CI("UNICODE_CI_AI_RTRIM", "general-1"),
+  UTF8MB4_GENERAL_CI(Padding.PAD_SPACE, "general-1"),
   /** Compares code points, and ignores trailing spaces. */
-  UTF8MB4_BIN("UTF8_BINARY_RTRIM"),
+  UTF8MB4_BIN(Padding.PAD_SPACE),
   /** Spark's collation that compares lowercase code points, as of Unicode 17. */
-  UTF8_LCASE("UTF8_LCASE", "lowercase-17"),
+  UTF8_LCASE(Padding.NO_PAD, "lowercase-17"),
   /** The default of latin1, in which å, ä and ö follow z. Other scripts compare by code point. */
-  LATIN1_SWEDISH_CI("UNICODE_CI_AI_RTRIM", "swedish-1"),
+  LATIN1_SWEDISH_CI(Padding.PAD_SPACE, "swedish-1"),
   /** Like {@link #UTF8MB4_UNICODE_CI}, but å, ä and ö are separate letters, and ü equals y. */
-  UTF8MB4_SWEDISH_CI("UNICODE_CI_AI_RTRIM", "uca-4.0.0-swedish"),
+  UTF8MB4_SWEDISH_CI(Padding.PAD_SPACE, "uca-4.0.0-swedish"),
   /** Like {@link #UTF8MB4_UNICODE_CI}, but ĉ, ĝ, ĥ, ĵ, ŝ and ŭ are separate letters. */
-  UTF8MB4_ESPERANTO_CI("UNICODE_CI_AI_RTRIM", "uca-4.0.0-esperanto");
+  UTF8MB4_ESPERANTO_CI(Padding.PAD_SPACE, "uca-4.0.0-esperanto");
 
-  private final String sparkName;
+  /** Whether trailing spaces are ignored, in MySQL's terms. */
+  private enum Padding {
+    PAD_SPACE,
+    NO_PAD
+  }
+
+  /** The collations of Spark that a key can have, and the weights that it then uses. */
+  public static final Map<String, Collation> OF_SPARK =
+      Map.of(
+          "UTF8_LCASE",
+          UTF8_LCASE,
+          "UTF8_BINARY_RTRIM",
+          UTF8MB4_BIN,
+          "UNICODE",
+          UTF8MB4_0900_AS_CS,
+          "UNICODE_CI",
+          UTF8MB4_0900_AS_CI,
+          "UNICODE_CI_AI",
+          UTF8MB4_0900_AI_CI,
+          "UNICODE_CI_AI_RTRIM",
+          UTF8MB4_UNICODE_CI);
+
   private final List<String> levelNames;
   private final boolean padsSpaces;
   private final boolean wide;
@@ -52,32 +74,20 @@ public enum Collation {
    */
   private record Tables(List<WeightTable> levels, WeightTable fold, int space) {}
 
-  Collation(String sparkName, String... levelNames) {
-    this.sparkName = sparkName;
+  Collation(Padding padding, String... levelNames) {
     this.levelNames = List.of(levelNames);
-    this.padsSpaces = sparkName.endsWith("_RTRIM");
+    this.padsSpaces = padding == Padding.PAD_SPACE;
     this.wide = levelNames.length > 0 && levelNames[0].startsWith("uca");
   }
 
-  /**
-   * Looks up a name of MySQL or Spark, in any case. A name of Spark selects the first collation
-   * that it stands for.
-   */
+  /** Looks up a name of MySQL or of {@link #OF_SPARK}, in any case. */
   public static Optional<Collation> named(String name) {
     for (Collation each : values()) {
-      if (each.name().equalsIgnoreCase(name) || each.sparkName.equalsIgnoreCase(name)) {
+      if (each.name().equalsIgnoreCase(name)) {
         return Optional.of(each);
       }
     }
-    return Optional.empty();
-  }
-
-  /**
-   * Returns the closest collation that Spark has. It agrees with this one on the equality of
-   * printable ASCII strings.
-   */
-  public String sparkName() {
-    return sparkName;
+    return Optional.ofNullable(OF_SPARK.get(name.toUpperCase(Locale.ROOT)));
   }
 
   /** Returns the name as the SQL server shows it. */

@@ -59,13 +59,11 @@ public final class ForeignKeyLink {
               .column(name)
               .orElseThrow(
                   () -> invalid(key, "needs column " + name + " of table " + key.parent()));
-      if (!own.type().equals(other.type())
-          && !(own.collation().isPresent() && own.collation().equals(other.collation()))
-          && !(own.type().isInteger() && other.type().isInteger())) {
+      if (!areComparable(own, other)) {
         throw invalid(
             key,
             "joins column %s of type %s with column %s of type %s. Use the same type and collation"
-                .formatted(own.name(), own.type().sql(), name, other.type().sql()));
+                .formatted(own.name(), own.declared().sql(), name, other.declared().sql()));
       }
       parentColumns.add(other);
     }
@@ -199,6 +197,13 @@ public final class ForeignKeyLink {
                     parentIndex.isPresent()
                         ? IndexEntries.distinctKey(parent, parentIndex.get(), values)
                         : TableKeys.rowKey(parent, values, 0)));
+  }
+
+  private static boolean areComparable(Column own, Column other) {
+    if (own.collation().isPresent() || other.collation().isPresent()) {
+      return own.collation().equals(other.collation());
+    }
+    return own.type().equals(other.type()) || (own.type().isInteger() && other.type().isInteger());
   }
 
   /**

@@ -69,8 +69,6 @@ public final class CatalystExpressions {
           "SORT_KEY",
           CollationCalls.FOLD,
           "FOLD",
-          CollationCalls.IS_PRINTABLE_ASCII,
-          "IS_PRINTABLE_ASCII",
           CollationCalls.SIMPLE_UPPER,
           "SIMPLE_UPPER",
           CollationCalls.SIMPLE_LOWER,
@@ -90,8 +88,8 @@ public final class CatalystExpressions {
     /**
      * Returns the reference to a column, or throws {@link NotPushableException}.
      *
-     * @param asBytes whether a collated column may be treated as a binary string, as the SQL server
-     *     treats all
+     * @param asBytes whether a column with a Spark collation may be treated as a binary string, as
+     *     the SQL server treats all
      */
     Expression resolve(Attribute column, boolean asBytes);
   }

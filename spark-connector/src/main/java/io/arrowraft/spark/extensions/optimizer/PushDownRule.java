@@ -103,23 +103,7 @@ public final class PushDownRule extends Rule<LogicalPlan> {
           remaining.remove(condition);
         }
       } catch (NotPushableException why) {
-        CatalystExpressions expressions = new CatalystExpressions(input, scan.calls());
-        CollatedFilters.relaxed(condition)
-            .flatMap(
-                relaxed ->
-                    NotPushableException.attempt(
-                        () -> {
-                          scan.filter(
-                              scan.calls().requireInfallible(expressions.translate(relaxed)));
-                          return relaxed;
-                        }))
-            .ifPresentOrElse(
-                relaxed ->
-                    scan.explain(
-                        "recheck of " + Trees.sql(condition),
-                        new NotPushableException(
-                            "stores apply Spark's collations only to ASCII strings")),
-                () -> scan.explain(Trees.sql(condition), why));
+        scan.explain(Trees.sql(condition), why);
       }
     }
     LogicalPlan rows = input.over(scan.build());

@@ -2,6 +2,7 @@ package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.ColumnCollations;
 import io.arrowraft.spark.shared.ddl.GeneratedColumns;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.TableSchema;
@@ -27,9 +28,9 @@ import org.apache.spark.sql.execution.datasources.v2.ShowCreateTableExec;
 import org.apache.spark.sql.types.DataTypes;
 
 /**
- * Adds the {@code GENERATED} clauses, which Spark omits, to the output of {@code SHOW CREATE
- * TABLE}. Spark formats a table in which each clause is a marked default, and the rule removes the
- * keyword {@code DEFAULT} and the mark.
+ * Adds the {@code GENERATED} clauses and MySQL's collations, which Spark omits, to the output of
+ * {@code SHOW CREATE TABLE}. Spark formats a table in which each clause is a marked default, and
+ * the rule removes the keyword {@code DEFAULT} and the mark.
  *
  * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known.
  */
@@ -42,7 +43,8 @@ public final class ShowCreateTableRule extends Rule<LogicalPlan> {
         && !show.asSerde()
         && show.child() instanceof ResolvedTable resolved
         && resolved.table() instanceof TikvTable table
-        && GeneratedValues.of(table.tableSchema()).isPresent())) {
+        && (GeneratedValues.of(table.tableSchema()).isPresent()
+            || !ColumnCollations.properties(table.tableSchema()).isEmpty()))) {
       return plan;
     }
     return LocalRelation.fromExternalRows(
@@ -94,6 +96,7 @@ public final class ShowCreateTableRule extends Rule<LogicalPlan> {
     public Map<String, String> properties() {
       Map<String, String> properties = new TreeMap<>(table.properties());
       properties.keySet().removeIf(name -> name.startsWith(GeneratedColumns.PROPERTY));
+      properties.putAll(ColumnCollations.properties(table.tableSchema()));
       return properties;
     }
 

@@ -180,7 +180,8 @@ public final class ScanEstimates {
    * other columns or there is no recent histogram.
    */
   private long byHistogram(Column column, List<Expression> conditions) {
-    if (!conditions.stream().allMatch(each -> ValueRanges.express(schema, column, each))) {
+    if (!conditions.stream()
+        .allMatch(each -> ValueRanges.express(schema, ValueRanges.inByteOrder(column), each))) {
       return 0;
     }
     return tableStatistics()

@@ -1,6 +1,5 @@
 package io.arrowraft.spark.shared.catalyst;
 
-import io.arrowraft.coprocessor.plan.function.text.CollationFunction;
 import io.arrowraft.table.collation.Collation;
 import io.arrowraft.table.evaluation.LetterCase;
 import java.util.List;
@@ -27,7 +26,6 @@ import scala.Option;
 public final class CollationCalls {
   public static final String SORT_KEY = "sortKey";
   public static final String FOLD = "fold";
-  public static final String IS_PRINTABLE_ASCII = "isPrintableAscii";
   public static final String SIMPLE_UPPER = "simpleUpper";
   public static final String SIMPLE_LOWER = "simpleLower";
 
@@ -72,10 +70,6 @@ public final class CollationCalls {
     };
   }
 
-  public static Expression printableAscii(Expression text) {
-    return call(IS_PRINTABLE_ASCII, DataTypes.BooleanType, text);
-  }
-
   /**
    * Returns the method that an expression calls, or an empty string if it is not one of these
    * expressions.
@@ -91,8 +85,8 @@ public final class CollationCalls {
     return named((UTF8String) call.children().apply(1).eval(null));
   }
 
-  /** Returns the collation that is closest to that of a Spark type, if there is one. */
-  public static Optional<Collation> closestTo(DataType type) {
+  /** Returns the collation that keys and the SQL server apply to a type with a Spark collation. */
+  public static Optional<Collation> ofSparkType(DataType type) {
     return type instanceof StringType text
         ? Collation.named(text.collationName())
         : Optional.empty();
@@ -108,7 +102,7 @@ public final class CollationCalls {
     return type instanceof StringType && !isBinaryString(type);
   }
 
-  public static Expression withoutCollation(Expression text) {
+  private static Expression withoutCollation(Expression text) {
     return new Cast(text, DataTypes.StringType, Option.empty());
   }
 
@@ -172,9 +166,5 @@ public final class CollationCalls {
     return text.isFullAscii()
         ? text.toLowerCaseAscii()
         : UTF8String.fromString(LetterCase.simpleLower(text.toString()));
-  }
-
-  public static boolean isPrintableAscii(UTF8String text) {
-    return CollationFunction.isPrintableAscii(text.getBytes(), text.numBytes());
   }
 }

@@ -10,6 +10,7 @@ import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
 import io.arrowraft.table.change.OnlineAlteration;
 import io.arrowraft.table.change.SchemaStep;
 import io.arrowraft.table.error.SchemaException;
@@ -151,7 +152,9 @@ public final class AlterTableTranslator {
           new Column(
                   1,
                   name,
-                  CreateTableTranslator.type(name, add.dataType()),
+                  ColumnCollations.apply(
+                      ColumnCollations.ofTable(table),
+                      CreateTableTranslator.type(name, add.dataType())),
                   add.isNullable(),
                   given.constant())
               .withComment(Optional.ofNullable(add.comment()))
@@ -168,7 +171,11 @@ public final class AlterTableTranslator {
       edits.add(new SchemaEdit.RenameColumn(name, rename.newName()));
     } else if (change instanceof TableChange.UpdateColumnType type) {
       edits.add(
-          new SchemaEdit.WidenColumn(name, CreateTableTranslator.type(name, type.newDataType())));
+          new SchemaEdit.WidenColumn(
+              name,
+              ColumnCollations.apply(
+                  TextType.mysqlCollationOf(column(name).declared()),
+                  CreateTableTranslator.type(name, type.newDataType()))));
     } else if (change instanceof TableChange.UpdateColumnNullability nulls) {
       if (nulls.nullable()) {
         edits.add(new SchemaEdit.DropNotNull(name));

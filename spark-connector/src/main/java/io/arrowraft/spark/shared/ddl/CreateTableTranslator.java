@@ -10,6 +10,7 @@ import io.arrowraft.table.AutoId;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.collation.Collation;
 import io.arrowraft.table.error.SchemaException;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,7 @@ public final class CreateTableTranslator {
       generators.remove(key.get(0));
       autoId = autoId instanceof AutoId.Random ? autoId : new AutoId.Increment(identity.always());
     }
+    Map<String, Collation> collations = ColumnCollations.declared(declared, properties);
     List<ColumnDefinition> columns = new ArrayList<>();
     for (Column column : declared) {
       ReservedColumns.requireAllowed(name, column.name());
@@ -103,7 +105,9 @@ public final class CreateTableTranslator {
       columns.add(
           new ColumnDefinition(
               column.name(),
-              type(column.name(), column.dataType()),
+              ColumnCollations.apply(
+                  Optional.ofNullable(collations.get(column.name())),
+                  type(column.name(), column.dataType())),
               column.nullable()
                   && !isKey
                   && !(generator.orElse(null) instanceof ColumnGenerator.Identity),

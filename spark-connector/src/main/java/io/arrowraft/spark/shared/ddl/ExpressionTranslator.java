@@ -169,7 +169,7 @@ final class ExpressionTranslator {
       row =
           row.add(
               column.name(),
-              CollationCalls.closestTo(column.dataType())
+              CollationCalls.ofSparkType(column.dataType())
                   .flatMap(any -> SparkTypes.fromSpark(column.dataType()))
                   .map(type -> SparkTypes.declared(TextType.withCollation(type, Optional.empty())))
                   .orElse(column.dataType()));

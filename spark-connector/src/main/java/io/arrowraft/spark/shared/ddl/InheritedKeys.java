@@ -105,7 +105,10 @@ public final class InheritedKeys {
                     && Stream.of(former.type(), former.declared())
                         .map(SparkTypes::declared)
                         .anyMatch(SparkTypes.declared(type)::equals));
-    DataType declared = sameType ? former.declared() : type;
+    DataType declared =
+        sameType
+            ? former.declared()
+            : ColumnCollations.apply(TextType.mysqlCollationOf(former.declared()), type);
     boolean isTime =
         type.kind() == DataType.Kind.TIMESTAMP || type.kind() == DataType.Kind.TIMESTAMP_NTZ;
     return new ColumnDefinition(

@@ -181,6 +181,7 @@ public final class TableProperties {
   static boolean isDerived(String name) {
     return List.of(PRIMARY_KEY, IDENTITY, TABLE_ID, TableCatalog.PROP_PROVIDER).contains(name)
         || name.startsWith(GeneratedColumns.PROPERTY)
+        || name.startsWith(ColumnCollations.PROPERTY)
         || name.startsWith(INDEX)
         || name.startsWith(UNIQUE);
   }

@@ -46,7 +46,7 @@ public final class TikvKeyRanges {
     return rows(schema, conditions).ranges();
   }
 
-  /** Like {@link #of}, but also reports which conditions are true for every key in the ranges. */
+  /** Like {@link #of}, but also reports which conditions the ranges express. */
   public static KeySelection rows(TableSchema schema, List<Expression> conditions) {
     List<Column> key = schema.keyColumns();
     return new TikvKeyRanges(
@@ -84,7 +84,7 @@ public final class TikvKeyRanges {
         values = values.span();
       } else {
         remaining.stream()
-            .filter(each -> ValueRanges.express(schema, column, each))
+            .filter(each -> ValueRanges.approximate(schema, column, each))
             .forEach(expressed::add);
         remaining.removeAll(expressed);
       }

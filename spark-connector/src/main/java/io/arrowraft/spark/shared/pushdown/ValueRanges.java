@@ -7,6 +7,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.collation.Collation;
 import io.arrowraft.table.encoding.KeyBuilder;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -72,11 +74,31 @@ public record ValueRanges(List<KeyRange> ranges) {
 
   /** Returns whether a condition is exactly equivalent to a set of value ranges of the column. */
   public static boolean express(TableSchema schema, Column column, Expression condition) {
-    return (condition instanceof Expression.Call call
-            && (call.function() == ScalarFunction.AND || call.function() == ScalarFunction.OR))
-        ? call.arguments().stream().allMatch(each -> express(schema, column, each))
-        : allowedBy(schema, column, condition).isPresent()
-            && !isOnFolded(schema, column, condition);
+    return comparisons(condition)
+        .allMatch(
+            each ->
+                widenedBy(schema, column, each).isEmpty()
+                    && allowedBy(schema, column, each).isPresent());
+  }
+
+  /** Like {@link #express}, but the ranges may also contain other spellings of a string. */
+  static boolean approximate(TableSchema schema, Column column, Expression condition) {
+    return comparisons(condition).allMatch(each -> allowedBy(schema, column, each).isPresent());
+  }
+
+  /** Returns the operands of nested ANDs and ORs. */
+  private static Stream<Expression> comparisons(Expression condition) {
+    return condition instanceof Expression.Call call
+            && (call.function() == ScalarFunction.AND || call.function() == ScalarFunction.OR)
+        ? call.arguments().stream().flatMap(ValueRanges::comparisons)
+        : Stream.of(condition);
+  }
+
+  /** Returns a column whose ranges are in the order of a histogram, which ignores collations. */
+  public static Column inByteOrder(Column column) {
+    return column.collation().isEmpty()
+        ? column
+        : Column.of(column.id(), column.name(), DataType.STRING, column.nullable());
   }
 
   /**
@@ -109,17 +131,51 @@ public record ValueRanges(List<KeyRange> ranges) {
   }
 
   /**
-   * Returns whether a condition is a {@code LIKE} that fixes the start of a collated column. Its
-   * range is not exact.
+   * Returns the sort keys for a condition on the bytes of a collated column, or on its folded
+   * value. They are not exact: the range of {@code name = 'Ada'} also contains 'ADA'. The condition
+   * {@code name < 'a'} has no range, because bytes and sort keys are ordered differently.
    */
-  private static boolean isOnFolded(TableSchema schema, Column column, Expression condition) {
-    return column.collation().isPresent()
-        && condition instanceof Expression.Call call
-        && (call.function() == ScalarFunction.STARTS_WITH
-            || call.function() == ScalarFunction.EQUAL)
-        && call.arguments().get(0).equals(foldedOf(schema, column))
-        && call.arguments().get(1) instanceof Expression.Literal start
-        && start.value().isPresent();
+  private static Optional<ValueRanges> widenedBy(
+      TableSchema schema, Column column, Expression condition) {
+    Collation collation = column.collation().orElse(null);
+    if (collation == null
+        || !(condition instanceof Expression.Call call)
+        || call.arguments().size() < 2
+        || !hasConstantOperands(call)) {
+      return Optional.empty();
+    }
+    Expression subject = call.arguments().get(0);
+    if (!subject.equals(bytesOf(schema, column)) && !subject.equals(foldedOf(schema, column))) {
+      return Optional.empty();
+    }
+    UnaryOperator<byte[]> toKey =
+        switch (call.function()) {
+          case EQUAL, NULL_SAFE_EQUAL, IN -> collation::sortKey;
+          case STARTS_WITH -> collation::sortKeyPrefix;
+          default -> null;
+        };
+    if (toKey == null) {
+      return Optional.empty();
+    }
+    List<Object> keys =
+        operands(call).stream()
+            .map(text -> ((String) text).getBytes(StandardCharsets.UTF_8))
+            .map(toKey)
+            .<Object>map(Bytes::wrap)
+            .toList();
+    return compared(column, call.function(), keys).map(ranges -> new ValueRanges(ranges.toList()));
+  }
+
+  private static boolean hasConstantOperands(Expression.Call comparison) {
+    return comparison.arguments().stream().skip(1).allMatch(Expression.Literal.class::isInstance);
+  }
+
+  /** Returns the constants that the first argument is compared with, except for NULL. */
+  private static List<Object> operands(Expression.Call comparison) {
+    return comparison.arguments().stream()
+        .skip(1)
+        .flatMap(each -> ((Expression.Literal) each).value().stream())
+        .toList();
   }
 
   /** Returns whether a range is a single value or NULL. */
@@ -179,27 +235,19 @@ public record ValueRanges(List<KeyRange> ranges) {
                   .flatMap(each -> of(schema, column, List.of(each)).ranges.stream())
                   .toList()));
     }
-    if (isOnFolded(schema, column, call)) {
-      String start = (String) ((Expression.Literal) arguments.get(1)).value().orElseThrow();
-      byte[] prefix =
-          column.collation().orElseThrow().sortKeyPrefix(start.getBytes(StandardCharsets.UTF_8));
-      return Optional.of(of(startingWith(column, Bytes.wrap(prefix))));
+    Optional<ValueRanges> widened = widenedBy(schema, column, call);
+    if (widened.isPresent()) {
+      return widened;
     }
     boolean testsNull =
         call.function() == ScalarFunction.IS_NULL || call.function() == ScalarFunction.IS_NOT_NULL;
     if (arguments.isEmpty()
         || !(arguments.get(0).equals(reference)
             || (testsNull && arguments.get(0).equals(bytesOf(schema, column))))
-        || !arguments.stream().skip(1).allMatch(Expression.Literal.class::isInstance)) {
+        || !hasConstantOperands(call)) {
       return Optional.empty();
     }
-    return compared(
-            column,
-            call.function(),
-            arguments.stream()
-                .skip(1)
-                .flatMap(each -> ((Expression.Literal) each).value().stream())
-                .toList())
+    return compared(column, call.function(), operands(call))
         .map(ranges -> new ValueRanges(ranges.toList()));
   }
 

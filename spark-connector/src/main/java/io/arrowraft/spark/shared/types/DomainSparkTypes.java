@@ -5,7 +5,6 @@ import io.arrowraft.table.DataType;
 import io.arrowraft.table.IntervalType;
 import io.arrowraft.table.IntervalType.Unit;
 import io.arrowraft.table.TextType;
-import io.arrowraft.table.collation.Collation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -43,11 +42,13 @@ final class DomainSparkTypes {
 
   private static StringType toSpark(TextType text) {
     int length = text.length().orElse(0);
-    if (text.collation().isEmpty()) {
+    if (text.valueType().equals(DataType.STRING)) {
+      if (text.length().isEmpty()) {
+        return (StringType) DataTypes.StringType;
+      }
       return text.padded() ? CharType.apply(length) : VarcharType.apply(length);
     }
-    String collation =
-        TextType.collationOf(text).map(Collation::sparkName).orElse(text.collation().get());
+    String collation = text.collation().orElseThrow();
     return text.length().isEmpty()
         ? StringType.apply(collation)
         : SparkInternals.collatedString(length, text.padded(), collation);

@@ -15,7 +15,8 @@ public final class AnalyzedColumns {
 
   /**
    * Returns false for nested, VARIANT, interval and VOID columns, for which Spark's optimizer uses
-   * no statistics, and for JSON and collated strings, whose order differs from that of a histogram.
+   * no statistics, and for JSON and strings with a Spark collation, whose order differs from that
+   * of a histogram.
    */
   public static boolean supports(Column column) {
     return column.type().isScalar()

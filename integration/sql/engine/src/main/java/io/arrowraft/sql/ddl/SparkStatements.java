@@ -3,10 +3,11 @@ package io.arrowraft.sql.ddl;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.ColumnCollations;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.spark.shared.ddl.IndexedTable;
-import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
@@ -18,7 +19,6 @@ import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.TokenCursor;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.TextType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,7 +64,6 @@ import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.connector.catalog.constraints.Constraint;
 import org.apache.spark.sql.connector.catalog.index.SupportsIndex;
 import org.apache.spark.sql.connector.expressions.Transform;
-import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -205,26 +204,26 @@ final class SparkStatements {
                         schemas));
   }
 
-  private static StructField withSparkCollation(StructField field) {
-    return MysqlCollations.of(field)
-        .flatMap(MysqlCollations::named)
-        .map(
-            collation ->
-                TextType.withCollation(
-                    SparkTypes.fromSpark(field.dataType()).orElseThrow(),
-                    Optional.of(collation.name())))
-        .map(
-            type ->
-                DataTypes.createStructField(
-                    field.name(), SparkTypes.declared(type), field.nullable()))
-        .orElse(field);
+  /** Returns the properties by which the columns of a copy keep their collations. */
+  private static Map<String, String> collationsOf(List<ColumnDefinition> columns) {
+    Map<String, String> properties = new TreeMap<>();
+    for (ColumnDefinition column : columns) {
+      StructField field =
+          new StructField(column.name(), column.dataType(), true, column.metadata());
+      MysqlCollations.of(field)
+          .filter(name -> CollationCalls.isBinaryString(field.dataType()))
+          .flatMap(MysqlCollations::named)
+          .ifPresent(
+              collation ->
+                  properties.put(ColumnCollations.PROPERTY + field.name(), collation.sqlName()));
+    }
+    return properties;
   }
 
   private LogicalPlan withColumns(List<StructField> fields, UnresolvedTableSpec spec) {
     V2CreateTablePlan create = (V2CreateTablePlan) parsed;
     List<ColumnDefinition> columns =
         fields.stream()
-            .map(SparkStatements::withSparkCollation)
             .map(field -> ColumnDefinition.fromV1Column(field, new LimitedParser()))
             .toList();
     return new CreateTable(create.name(), Trees.seq(columns), create.partitioning(), spec, false);
@@ -245,8 +244,8 @@ final class SparkStatements {
             plan instanceof ReplaceTable replace
                 ? replace.columns()
                 : ((CreateTable) plan).columns());
-    Map<String, String> properties =
-        CollectionConverters.asJava(CatalogV2Util.convertTableProperties(spec));
+    Map<String, String> properties = collationsOf(columns);
+    properties.putAll(CollectionConverters.asJava(CatalogV2Util.convertTableProperties(spec)));
     TableInfo info =
         new TableInfo.Builder()
             .withColumns(

@@ -164,7 +164,7 @@ public record ColumnDescription(
     return Optional.of(
         CollationCalls.isBinaryString(string)
             ? MysqlCollations.BINARY
-            : CollationCalls.closestTo(string)
+            : CollationCalls.ofSparkType(string)
                 .map(Collation::sqlName)
                 .orElse(string.collationName()));
   }

@@ -293,7 +293,7 @@ final class QueryAnalysis {
               && (mode.equals("TYPE EVOLUTION")
                   // Spark has recorded a collation that the server applies itself.
                   || (CollationCalls.isBinaryString(column.dataType())
-                      && CollationCalls.closestTo(type).isPresent())
+                      && CollationCalls.ofSparkType(type).isPresent())
                   || DataType.equalsIgnoreNullability(column.dataType(), type));
       if (!keepsType
           && (column == null

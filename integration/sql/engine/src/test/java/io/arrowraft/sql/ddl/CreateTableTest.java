@@ -99,16 +99,16 @@ class CreateTableTest {
               "double",
               "double",
               "boolean",
-              "varchar(3) collate UNICODE_CI_AI",
-              "string collate UNICODE_CI_AI",
+              "varchar(3)",
+              "string",
               "binary",
               "timestamp_ntz",
               "timestamp",
               "interval hour to second",
               "smallint",
-              "string collate UNICODE_CI_AI",
+              "string",
               "variant",
-              "string collate UNICODE_CI_AI");
+              "string");
     }
   }
 

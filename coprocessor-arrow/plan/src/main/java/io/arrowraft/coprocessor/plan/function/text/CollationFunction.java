@@ -38,16 +38,6 @@ public final class CollationFunction extends RowFunction {
     return new CollationFunction(true, Collation.UTF8MB4_BIN);
   }
 
-  /** Returns whether the first {@code length} bytes are all between a space and a tilde. */
-  public static boolean isPrintableAscii(byte[] text, int length) {
-    for (int i = 0; i < length; i++) {
-      if (text[i] < ' ' || text[i] > '~') {
-        return false;
-      }
-    }
-    return true;
-  }
-
   @Override
   public Optional<DataType> resultOf(List<DataType> arguments) {
     return Types.exactly(
