@@ -7,6 +7,7 @@ import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.options.JdbcOptions;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.CatalogLookup;
@@ -69,14 +70,19 @@ public final class TikvSource
     } catch (SchemaException notAName) {
       throw TikvException.of(
           TikvException.Code.INVALID_OPTION,
-          "Invalid value for option '" + ConnectorOption.TABLE + "': " + notAName.getMessage(),
+          "Invalid value for option '" + tableOption(options) + "': " + notAName.getMessage(),
           notAName);
     }
   }
 
+  private static ConnectorOption tableOption(CaseInsensitiveStringMap options) {
+    return ConnectorOption.DBTABLE.isSet(options) ? ConnectorOption.DBTABLE : ConnectorOption.TABLE;
+  }
+
   @Override
-  public String extractCatalog(CaseInsensitiveStringMap options) {
+  public String extractCatalog(CaseInsensitiveStringMap given) {
     SupportedSpark.require();
+    CaseInsensitiveStringMap options = JdbcOptions.withAddressesOfUrl(given);
     SparkSession session = SparkSession.active();
     String named = ConnectorOption.CATALOG.find(options).orElse(null);
     if (named != null && session.conf().getOption(CATALOG_PREFIX + named).isDefined()) {
@@ -209,7 +215,7 @@ public final class TikvSource
       throw TikvException.of(
           TikvException.Code.INVALID_OPTION,
           "Invalid value for option '"
-              + ConnectorOption.TABLE
+              + tableOption(options)
               + "': table "
               + identifier
               + " does not exist.",

@@ -37,6 +37,18 @@ public enum ConnectorOption {
       TEXT,
       null,
       "An alias of `table`. Spark sets it to the argument of `load(...)` or `save(...)`."),
+  DBTABLE(
+      "dbtable",
+      Group.SOURCE,
+      TEXT,
+      null,
+      "An alias of `table`, as in Spark's JDBC source. Names can be quoted with backticks."),
+  URL(
+      "url",
+      Group.SOURCE,
+      TEXT,
+      null,
+      "Replaces the URL of a JDBC job: `tikv://host:port,.../namespace` sets `pd.addresses` and the namespace of an unqualified table."),
   CATALOG(
       "catalog",
       Group.SOURCE,

@@ -180,29 +180,33 @@ public record TikvReadOptions(
     return List.copyOf(addresses);
   }
 
-  /** Returns the table name from the {@code table} option or from {@code load(...)}. */
+  /** Returns the table name from {@code table}, {@code dbtable} or {@code load(...)}. */
   public static String table(CaseInsensitiveStringMap options) {
-    String table = ConnectorOption.TABLE.text(options);
-    String path = ConnectorOption.PATH.text(options);
-    if (table.isEmpty() && path.isEmpty()) {
+    Map<String, String> tableByPlace = new LinkedHashMap<>();
+    tableByPlace.put("option 'table'", ConnectorOption.TABLE.text(options));
+    tableByPlace.put("option 'dbtable'", JdbcOptions.table(options));
+    tableByPlace.put("load(...)", ConnectorOption.PATH.text(options));
+    tableByPlace.values().removeIf(String::isEmpty);
+    List<String> tables =
+        tableByPlace.values().stream()
+            .map(table -> JdbcOptions.qualified(table, options))
+            .distinct()
+            .toList();
+    if (tables.isEmpty()) {
       throw TikvException.of(
           TikvException.Code.INVALID_OPTION,
           "No table was specified. Call load(\"namespace.table\") or set option '"
               + ConnectorOption.TABLE
               + "'.");
     }
-    if (!table.isEmpty() && !path.isEmpty() && !table.equals(path)) {
+    if (tables.size() > 1) {
       throw TikvException.of(
           TikvException.Code.INVALID_OPTION,
-          "Two different tables were specified: "
-              + table
-              + " in option '"
-              + ConnectorOption.TABLE
-              + "' and "
-              + path
-              + " in load(...).");
+          tableByPlace.entrySet().stream()
+              .map(given -> given.getValue() + " in " + given.getKey())
+              .collect(Collectors.joining(" and ", "Two different tables were specified: ", ".")));
     }
-    return table.isEmpty() ? path : table;
+    return tables.get(0);
   }
 
   /**
@@ -228,10 +232,12 @@ public record TikvReadOptions(
 
   private static void rejectUnknown(CaseInsensitiveStringMap options) {
     rejectReadChangeFeed(options);
+    JdbcOptions.rejectUnsupported(options);
     // Sorted, so that the error message is deterministic.
     for (String given : options.keySet().stream().sorted().toList()) {
       if (!SPARK_OPTIONS.contains(given)
           && !definesTable(given)
+          && !JdbcOptions.isIgnored(given, options)
           && NAMES.stream().noneMatch(name -> name.equalsIgnoreCase(given))) {
         throw TikvException.of(
             TikvException.Code.INVALID_OPTION,

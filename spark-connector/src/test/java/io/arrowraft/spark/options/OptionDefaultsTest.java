@@ -83,6 +83,8 @@ class OptionDefaultsTest {
           "pd.addresses",
           "table",
           "path",
+          "dbtable",
+          "url",
           "catalog",
           "versionAsOf",
           "timestampAsOf",
