@@ -8,15 +8,24 @@ import io.arrowraft.coprocessor.read.ReadBatch;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.coprocessor.read.TableReader;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.spark.error.TikvException.Code;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.collation.Collation;
 import io.arrowraft.table.row.TableKeyFormatter;
+import io.arrowraft.table.row.TableKeys;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.spark.sql.execution.streaming.runtime.QueryExecutionThread;
 
 /**
@@ -90,7 +99,8 @@ public final class ClusterFailures {
           Code.KEY_EXISTS,
           duplicateKeyMessage(table, failure)
               + ", or the statement writes that key twice. The statement made no changes. Remove"
-              + " the duplicate rows from its input.",
+              + " the duplicate rows from its input."
+              + collationNotes(duplicatedColumns(table, failure)),
           failure);
     }
     if (failure.code() == ErrorCode.KEY_TOO_LONG || failure.code() == ErrorCode.VALUE_TOO_LARGE) {
@@ -143,6 +153,42 @@ public final class ClusterFailures {
             + " already has a row with "
             + TableKeyFormatter.of(table, rejected.key().get().toByteArray())
         : failure.getMessage();
+  }
+
+  /** Returns the columns of the violated key, or of all unique keys if the failure names none. */
+  private static List<Column> duplicatedColumns(TableSchema table, ArrowraftException failure) {
+    Optional<Bytes> key =
+        failure instanceof InvalidRequestException rejected ? rejected.key() : Optional.empty();
+    Set<Long> ids = new HashSet<>();
+
+    for (IndexSchema index : table.indexes()) {
+      if (index.unique()
+          && key.map(TableKeys.indexRange(table.tableId(), index.id())::contains).orElse(true)) {
+        ids.addAll(index.columnIds());
+      }
+    }
+    if (key.isEmpty() || ids.isEmpty()) {
+      table.primaryKeyColumns().forEach(column -> ids.add(column.id()));
+    }
+    return table.columns().stream().filter(column -> ids.contains(column.id())).toList();
+  }
+
+  /** Returns the {@link #collationNote} of each collated column of a key. */
+  public static String collationNotes(List<Column> key) {
+    return key.stream()
+        .flatMap(
+            column ->
+                column
+                    .collation()
+                    .map(collation -> collationNote(column.name(), collation))
+                    .stream())
+        .collect(Collectors.joining());
+  }
+
+  /** Returns a sentence to append to an error about keys that may be different for Spark. */
+  public static String collationNote(String column, Collation collation) {
+    return " Column %s has the collation %s, so strings that differ only in %s are the same key."
+        .formatted(column, collation.sqlName(), collation.ignoredDifferences());
   }
 
   private static Code codeOf(ArrowraftException failure) {

@@ -59,6 +59,7 @@ public final class FinalRules {
       add(methods, new RecacheStrategy(FinalRules::isConnectorTable));
       add(methods, new ExpiredCacheRule());
       add(methods, new TargetReadsRule());
+      add(methods, new CollatedUpsertRule());
       add(methods, new TableCreationRule());
       add(methods, new TruncateRule());
       add(methods, new FieldLengthsRule.Check());

@@ -42,7 +42,7 @@ final class TargetReadsRule extends Rule<LogicalPlan> {
 
   /** Returns the data source's write that a node runs, or null if there is none. */
   @SuppressWarnings("deprecation") // Spark still plans micro-batches as WriteToDataSourceV2
-  private static Object writeOf(LogicalPlan node) {
+  static Object writeOf(LogicalPlan node) {
     if (node instanceof WriteToDataSourceV2 stream
         && stream.batchWrite() instanceof MicroBatchWrite batch) {
       return batch.writeSupport();

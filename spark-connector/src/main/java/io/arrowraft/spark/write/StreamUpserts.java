@@ -1,5 +1,6 @@
 package io.arrowraft.spark.write;
 
+import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.shared.types.SparkTypes;
@@ -7,9 +8,11 @@ import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.collation.Collation;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -31,6 +34,7 @@ import org.apache.spark.sql.types.StructType;
  * last version, the batch is rejected.
  *
  * @param key the primary key columns in a row of the table
+ * @param collations the collations of the key columns that have one, by name
  * @param sequence the ordering column in a row of the stream; empty if there is none
  * @param generated null unless the table generates keys
  * @param updateMode whether a row without a key is an error instead of an insert
@@ -39,6 +43,7 @@ public record StreamUpserts(
     String table,
     List<String> keyNames,
     List<BoundReference> key,
+    Map<String, Collation> collations,
     List<BoundReference> sequence,
     GeneratedValues generated,
     boolean updateMode)
@@ -81,6 +86,10 @@ public record StreamUpserts(
                         new BoundReference(
                             table.indexOf(c.id()), SparkTypes.toSpark(c.type()), true))
                 .toList(),
+            key.stream()
+                .filter(column -> column.collation().isPresent())
+                .collect(
+                    Collectors.toMap(Column::name, column -> column.collation().orElseThrow())),
             sequenceColumn(target, stream).stream()
                 .map(stream::fieldIndex)
                 .map(at -> new BoundReference(at, stream.fields()[at].dataType(), true))
@@ -140,6 +149,21 @@ public record StreamUpserts(
     return new GenericInternalRow(values);
   }
 
+  /** Returns a key that is equal for all spellings that identify the same row. */
+  private InternalRow withSortKeys(InternalRow rowKey) {
+    if (collations.isEmpty()) {
+      return rowKey;
+    }
+    InternalRow comparable = rowKey.copy();
+    for (int part = 0; part < keyNames.size(); part++) {
+      Collation collation = collations.get(keyNames.get(part));
+      if (collation != null && !rowKey.isNullAt(part)) {
+        comparable.update(part, collation.sortKey(rowKey.getUTF8String(part).getBytes()));
+      }
+    }
+    return comparable;
+  }
+
   private boolean needsGeneratedKey(InternalRow rowKey) {
     return generated != null
         && generated.isOmittedInKey(
@@ -158,7 +182,11 @@ public record StreamUpserts(
     return TikvException.of(
         TikvException.Code.INVALID_REQUEST,
         "The micro-batch has different rows with primary key (%s) of table %s, and their order is unknown. Set option '%s' to a column of the stream whose greatest value marks the last version, or aggregate the stream by the key."
-            .formatted(text, table, ConnectorOption.SEQUENCE_COLUMN));
+                .formatted(text, table, ConnectorOption.SEQUENCE_COLUMN)
+            + keyNames.stream()
+                .filter(collations::containsKey)
+                .map(name -> ClusterFailures.collationNote(name, collations.get(name)))
+                .collect(Collectors.joining()));
   }
 
   /** Buffers the latest row until the next key begins. Confined to the task's thread. */
@@ -199,7 +227,8 @@ public record StreamUpserts(
         return;
       }
       InternalRow nextSequence = values(upserts.sequence, streamRow);
-      if (row == null || !nextKey.equals(key)) {
+      InternalRow comparableKey = upserts.withSortKeys(nextKey);
+      if (row == null || !comparableKey.equals(key)) {
         flush();
         unordered = nextSequence.anyNull();
       } else if (unordered || nextSequence.equals(sequence)) {
@@ -208,13 +237,13 @@ public record StreamUpserts(
         ambiguous = false;
       }
       row = next;
-      key = nextKey;
+      key = comparableKey;
       sequence = nextSequence;
     }
 
     void flush() {
       if (ambiguous) {
-        throw upserts.ambiguous(key);
+        throw upserts.ambiguous(values(upserts.key, row));
       }
       if (row != null) {
         out.accept(row);

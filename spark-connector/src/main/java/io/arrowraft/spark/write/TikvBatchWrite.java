@@ -33,6 +33,7 @@ final class TikvBatchWrite implements DeltaBatchWrite {
   private final StructType rows;
   private final ReplaceWhere replaceWhere;
   private final TargetReads targetReads;
+  private final Optional<CollatedUpsertLayout> collatedLayout;
 
   /**
    * The statement's transaction, or null until the write tasks are created, or if they are skipped.
@@ -52,6 +53,15 @@ final class TikvBatchWrite implements DeltaBatchWrite {
    * @param rows the schema of the input
    */
   TikvBatchWrite(WriteTarget target, WriteKind kind, StructType rows) {
+    this(target, kind, rows, Optional.empty());
+  }
+
+  TikvBatchWrite(
+      WriteTarget target,
+      WriteKind kind,
+      StructType rows,
+      Optional<CollatedUpsertLayout> collatedLayout) {
+    this.collatedLayout = collatedLayout;
     this.rows = rows;
     this.replaceWhere =
         kind instanceof WriteKind.Overwrite
@@ -64,6 +74,10 @@ final class TikvBatchWrite implements DeltaBatchWrite {
 
   TargetReads targetReads() {
     return targetReads;
+  }
+
+  Optional<CollatedUpsertLayout> collatedLayout() {
+    return collatedLayout;
   }
 
   @Override
@@ -103,6 +117,7 @@ final class TikvBatchWrite implements DeltaBatchWrite {
   int planWriteSets(PhysicalWriteInfo info, long timestamp) {
     int tasks = Math.max(1, info.numPartitions());
     if (kind instanceof WriteKind.Upsert) {
+      collatedLayout.ifPresent(CollatedUpsertLayout::requireApplied);
       targetReads.pin().ifPresent(read -> requireUnchanged(read, timestamp));
     }
     if (kind instanceof WriteKind.Overwrite overwrite) {

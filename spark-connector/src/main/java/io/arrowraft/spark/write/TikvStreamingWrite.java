@@ -23,7 +23,8 @@ import org.apache.spark.sql.types.StructType;
  * rows, so that a replay after a crash is detected and writes nothing; see {@link StreamBatch} for
  * the rules. Confined to the stream's thread.
  */
-final class TikvStreamingWrite implements StreamingWrite, TargetReads.Holder {
+final class TikvStreamingWrite
+    implements StreamingWrite, TargetReads.Holder, CollatedUpsertLayout.Holder {
   /** The local property of a stream's thread that contains the micro-batch number. */
   private static final String BATCH_ID = "streaming.sql.batchId";
 
@@ -75,6 +76,11 @@ final class TikvStreamingWrite implements StreamingWrite, TargetReads.Holder {
   @Override
   public TargetReads targetReads() {
     return batch.targetReads();
+  }
+
+  @Override
+  public Optional<CollatedUpsertLayout> collatedLayout() {
+    return batch.collatedLayout();
   }
 
   @Override

@@ -13,7 +13,11 @@ import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 import org.apache.spark.sql.types.StructType;
 
 /** The planned write of one statement or micro-batch. Confined to the thread that runs it. */
-final class TikvWrite implements DeltaWrite, RequiresDistributionAndOrdering, TargetReads.Holder {
+final class TikvWrite
+    implements DeltaWrite,
+        RequiresDistributionAndOrdering,
+        TargetReads.Holder,
+        CollatedUpsertLayout.Holder {
   private final WriteTarget target;
   private final WriteLayout layout;
   private final Optional<LogicalWriteInfo> stream;
@@ -29,9 +33,11 @@ final class TikvWrite implements DeltaWrite, RequiresDistributionAndOrdering, Ta
       StructType rows,
       Optional<LogicalWriteInfo> stream) {
     this.target = target;
-    this.layout = layout;
+    Optional<CollatedUpsertLayout> collated =
+        CollatedUpsertLayout.of(target.schema(), kind, layout);
+    this.layout = collated.isPresent() ? WriteLayout.UNSPECIFIED : layout;
     this.stream = stream;
-    this.batch = new TikvBatchWrite(target, kind, rows);
+    this.batch = new TikvBatchWrite(target, kind, rows, collated);
   }
 
   @Override
@@ -42,6 +48,11 @@ final class TikvWrite implements DeltaWrite, RequiresDistributionAndOrdering, Ta
   @Override
   public TargetReads targetReads() {
     return batch.targetReads();
+  }
+
+  @Override
+  public Optional<CollatedUpsertLayout> collatedLayout() {
+    return batch.collatedLayout();
   }
 
   @Override

@@ -31,7 +31,7 @@ import org.apache.spark.sql.types.StructType;
  * @param sequence an additional sort column for rows that are equal in {@code columns}
  */
 record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> sequence) {
-  private static final WriteLayout UNSPECIFIED = new WriteLayout(Mode.NONE, List.of(), 0);
+  static final WriteLayout UNSPECIFIED = new WriteLayout(Mode.NONE, List.of(), 0);
 
   WriteLayout(Mode mode, List<String> columns, int tasks) {
     this(mode, columns, tasks, Optional.empty());

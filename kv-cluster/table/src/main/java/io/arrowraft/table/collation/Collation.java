@@ -104,6 +104,17 @@ public enum Collation {
     return name().endsWith("_CI") || this == UTF8_LCASE;
   }
 
+  /** Describes how equal strings can differ, for error messages. */
+  public String ignoredDifferences() {
+    if (!ignoresCase()) {
+      return padsSpaces ? "trailing spaces" : "their Unicode form";
+    }
+    if (padsSpaces) {
+      return "case, accents or trailing spaces";
+    }
+    return this == UTF8MB4_0900_AI_CI ? "case or accents" : "case";
+  }
+
   private Tables tables() {
     Tables loaded = tables;
     if (loaded == null) {

@@ -11,6 +11,7 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.PrimaryKey;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.TextType;
 import io.arrowraft.table.row.RowReader;
 import io.arrowraft.table.row.TableKeys;
 import java.util.Arrays;
@@ -53,6 +54,9 @@ public final class ChangeRows {
   private final Map<String, ColumnSource> hidden;
   private final StructField[] fields;
 
+  /** The positions of the key columns whose collation Spark does not see. */
+  private final List<Integer> collatedKey;
+
   /** Position of each requested column in a table row, or -1 for a metadata column. */
   private final int[] positions;
 
@@ -66,6 +70,11 @@ public final class ChangeRows {
    */
   public ChangeRows(TableSchema table, StructType requested) {
     reader = new RowReader(table);
+    collatedKey =
+        table.primaryKeyColumns().stream()
+            .filter(column -> TextType.mysqlCollationOf(column.declared()).isPresent())
+            .map(column -> table.indexOf(column.id()))
+            .toList();
     names = requested.fieldNames();
     fields = requested.fields();
     positions = new int[names.length];
@@ -115,11 +124,24 @@ public final class ChangeRows {
 
   /** Appends the rows for a change. The deletion of a nonexistent row produces none. */
   public void add(CommittedChange change, Queue<InternalRow> rows) {
-    boolean isUpdate = change.value().isPresent() && change.previous().isPresent();
+    boolean isUpdate =
+        change.value().isPresent() && change.previous().isPresent() && !respellsKey(change);
     change
         .previous()
         .ifPresent(value -> rows.add(row(change, value, isUpdate ? PREIMAGE : DELETE)));
     change.value().ifPresent(value -> rows.add(row(change, value, isUpdate ? POSTIMAGE : INSERT)));
+  }
+
+  /** A change from 'ada' to 'Ada' keeps the stored key, but is a delete and an insert for Spark. */
+  private boolean respellsKey(CommittedChange update) {
+    return !collatedKey.isEmpty()
+        && !spelling(update.key(), update.previous().orElseThrow())
+            .equals(spelling(update.key(), update.value().orElseThrow()));
+  }
+
+  private List<Object> spelling(Bytes key, Bytes value) {
+    reader.load(key.toByteArray(), value.toByteArray());
+    return collatedKey.stream().map(reader::value).toList();
   }
 
   private InternalRow row(CommittedChange change, Bytes value, UTF8String type) {

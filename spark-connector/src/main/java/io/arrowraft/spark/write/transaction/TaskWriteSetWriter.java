@@ -153,8 +153,9 @@ final class TaskWriteSetWriter implements TaskWriter {
             throw TikvException.of(
                 TikvException.Code.KEY_EXISTS,
                 "The upsert into table %s has different rows with %s, and their order is unknown. Nothing was changed. Reduce the input to one row for each key, for example with row_number() or max_by()."
-                    .formatted(
-                        schema.tableName(), TableKeyFormatter.of(schema, key.toByteArray())));
+                        .formatted(
+                            schema.tableName(), TableKeyFormatter.of(schema, key.toByteArray()))
+                    + ClusterFailures.collationNotes(schema.primaryKeyColumns()));
           }
         });
   }

@@ -11,6 +11,7 @@ import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.table.collation.Collation;
 import io.arrowraft.table.row.TableKeys;
 import java.math.BigDecimal;
 import java.time.LocalDate;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,5 +280,48 @@ class TikvKeyRangesTest {
     assertThat(holds(ranges, IDS.get(3), 127)).isFalse();
     assertThat(holds(ranges, IDS.get(3), 128)).isTrue();
     assertThat(holds(ranges, IDS.get(4), 128)).isFalse();
+  }
+
+  @Test
+  void rangesOfACollatedKeyContainEveryRowThatMatchesByBytes() {
+    List<String> texts =
+        List.of("", " ", "a", "A", "a ", "a\t", "a b", "ab", "B", "_", "ß", "ss", "é", "中");
+    Map<ScalarFunction, BiPredicate<String, String>> comparisons =
+        Map.of(
+            ScalarFunction.EQUAL,
+            String::equals,
+            ScalarFunction.IN,
+            String::equals,
+            ScalarFunction.STARTS_WITH,
+            String::startsWith,
+            ScalarFunction.LESS,
+            (text, bound) -> text.compareTo(bound) < 0,
+            ScalarFunction.GREATER,
+            (text, bound) -> text.compareTo(bound) > 0);
+    for (Collation collation : Collation.values()) {
+      TableSchema table =
+          TableSchema.builder(10, TableName.parse("shop.words"))
+              .required("word", DataType.parse("STRING COLLATE " + collation.name()))
+              .primaryKey("word")
+              .build();
+      for (String operand : texts) {
+        comparisons.forEach(
+            (function, matches) -> {
+              Expression condition =
+                  Expression.predicate(
+                      function,
+                      Expression.column(0, DataType.STRING),
+                      Expression.Literal.of(operand));
+              KeySelection keys = TikvKeyRanges.rows(table, List.of(condition));
+              assertThat(keys.points())
+                  .isEqualTo(function == ScalarFunction.EQUAL || function == ScalarFunction.IN);
+              assertThat(texts)
+                  .as("%s %s '%s'", collation, function, operand)
+                  .filteredOn(text -> matches.test(text, operand))
+                  .map(text -> Bytes.wrap(TableKeys.rowKey(table, new Object[] {text}, 0)))
+                  .allMatch(key -> keys.ranges().stream().anyMatch(range -> range.contains(key)));
+            });
+      }
+    }
   }
 }

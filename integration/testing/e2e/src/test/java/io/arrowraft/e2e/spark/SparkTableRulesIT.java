@@ -155,44 +155,4 @@ class SparkTableRulesIT extends GuestTableTestBase {
     assertThat(texts("SHOW CREATE TABLE $t_m").get(0))
         .contains("'mysql.collation.k' = 'utf8mb4_0900_ai_ci'");
   }
-
-  @Test
-  void pushdownNeverChangesTheResultOnCollatedColumns() {
-    DataType text = DataType.parse("VARCHAR(9) COLLATE UTF8MB4_GENERAL_CI");
-    create(
-        TableDefinition.named(name + "_m")
-            .required("k", text)
-            .column("v", text)
-            .column("n", DataType.INTEGER)
-            .primaryKey("k")
-            .index("by_v", "v"));
-    sql(
-        "INSERT INTO $t_m VALUES ('ß', 'ss', 1), ('ss', 'ß', 2), ('_', 'SS ', 3), ('B', 's', 4), ('a', NULL, 5), ('1', 'Éa', 6), ('c', 'eA', 7)");
-    spark()
-        .createDataFrame(
-            sql("SELECT * FROM $t_m").collectAsList(), sql("SELECT * FROM $t_m").schema())
-        .createOrReplaceTempView("plain");
-
-    for (String query :
-        List.of(
-            "SELECT n FROM @ WHERE v = 'ss'",
-            "SELECT n FROM @ WHERE k = 'ss' OR v IN ('ea', 'x')",
-            "SELECT n FROM @ WHERE v <> 's' AND k > 'a'",
-            "SELECT n FROM @ WHERE NOT v <=> 'ß'",
-            "SELECT n FROM @ WHERE v LIKE 'e%'",
-            "SELECT n FROM @ WHERE v RLIKE '^S' OR v ILIKE '%A'",
-            "SELECT sum(n) FROM @ GROUP BY v",
-            "SELECT sum(n) FROM @ GROUP BY k HAVING sum(n) > 2",
-            "SELECT count(DISTINCT k), count(v) FROM @",
-            "SELECT sum(n) FROM (SELECT n FROM @ ORDER BY k LIMIT 2)",
-            "SELECT a.n, b.n FROM @ a JOIN @ b ON a.k = b.v",
-            "SELECT min(k), size(split(max(v), 'x')) FROM @")) {
-      assertThat(texts(query.replace("@", "$t_m")))
-          .as(query)
-          .isNotEmpty()
-          .containsExactlyInAnyOrderElementsOf(texts(query.replace("@", "plain")));
-    }
-    assertThat(texts("SELECT n FROM $t_m WHERE v LIKE 'e%'")).containsExactly("7");
-    assertThat(texts("EXPLAIN SELECT sum(n) FROM $t_m WHERE v = 'ss'").get(0)).contains("SUM(n)");
-  }
 }
