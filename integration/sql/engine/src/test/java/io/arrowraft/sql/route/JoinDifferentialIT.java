@@ -8,14 +8,17 @@ import io.arrowraft.spark.read.pipeline.PipelineScan;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -49,6 +52,10 @@ class JoinDifferentialIT {
       List.of(
           "SELECT few.s, count(v), count(*), sum(u.d) FROM (SELECT id % 9 AS k, id AS v, d FROM facts UNION ALL SELECT k, k, -d FROM facts WHERE id > 50) u JOIN few ON u.k = few.k GROUP BY 1",
           "SELECT tag, count(v), max(v) FROM (SELECT 'a' AS tag, f.id AS v FROM facts f JOIN few ON f.k = few.k UNION ALL SELECT NULL, few.k FROM facts f LEFT JOIN few ON f.k = few.id) GROUP BY 1");
+
+  /** Catalyst rebuilds this join when it optimizes the plan that replaces the pushed one. */
+  private static final String SEMI_JOIN_OF_GROUPS =
+      "SELECT count(*) FROM (SELECT max(d) m FROM facts GROUP BY k HAVING count(*) > 1) WHERE m IN (SELECT d FROM many)";
 
   private static String namespace;
 
@@ -141,11 +148,15 @@ class JoinDifferentialIT {
           .containsSubsequence("Union", "PushedJoin", "PushedJoin");
       assertThat(rows(pushing.sql(sql))).as(sql).isEqualTo(rows(files.sql(sql)));
     }
+    Dataset<Row> abandoned = pushing.sql(SEMI_JOIN_OF_GROUPS);
+    assertThat(rowsWithAbandonedJoins(abandoned)).isEqualTo(rows(files.sql(SEMI_JOIN_OF_GROUPS)));
+    assertThat(replacement(abandoned).orElseThrow().toString()).contains("Join");
     for (String sql : REDUCED) {
       assertThat(rows(pushing.sql(sql))).as(sql).isEqualTo(rows(files.sql(sql)));
     }
 
     GeneratedJoins joins = new GeneratedJoins(random, /* collations= */ false);
+    SplittableRandom abandonment = new SplittableRandom(SEED);
     int pushed = 0;
     for (int i = 0; i < queries; i++) {
       String sql = joins.next().sql();
@@ -154,9 +165,12 @@ class JoinDifferentialIT {
           query.queryExecution().optimizedPlan().exists(node -> PipelineScan.of(node).isPresent())
               ? 1
               : 0;
+      boolean abandons = abandonment.nextBoolean();
       whileChanging(
           () ->
-              assertThat(rows(query)).as("seed %d: %s", SEED, sql).isEqualTo(rows(files.sql(sql))));
+              assertThat(abandons ? rowsWithAbandonedJoins(query) : rows(query))
+                  .as("seed %d, abandoned %b: %s", SEED, abandons, sql)
+                  .isEqualTo(rows(files.sql(sql))));
     }
     assertThat(pushed).as("queries with a pushed join").isGreaterThanOrEqualTo(queries / 8);
   }
@@ -169,6 +183,30 @@ class JoinDifferentialIT {
                 PipelineScan.of(query.queryExecution().optimizedPlan().collectLeaves().head())
                     .orElseThrow()
                     .replacement());
+  }
+
+  /** Runs a query as if other pushed joins had reserved all of the driver's memory. */
+  private static List<String> rowsWithAbandonedJoins(Dataset<Row> query) {
+    AtomicLong reserved = reservedDriverBytes();
+    long heap = Runtime.getRuntime().maxMemory();
+    reserved.addAndGet(heap);
+    try {
+      return rows(query);
+    } finally {
+      reserved.addAndGet(-heap);
+    }
+  }
+
+  private static AtomicLong reservedDriverBytes() {
+    try {
+      Field counter =
+          Class.forName(PipelineScan.class.getPackageName() + ".DriverExecution")
+              .getDeclaredField("RESERVED_BYTES");
+      counter.setAccessible(true);
+      return (AtomicLong) counter.get(null);
+    } catch (ReflectiveOperationException renamed) {
+      throw new LinkageError("The counter of the driver's memory was not found", renamed);
+    }
   }
 
   private static List<String> rows(Dataset<Row> query) {

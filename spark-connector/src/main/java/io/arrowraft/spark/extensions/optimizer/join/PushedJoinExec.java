@@ -13,10 +13,12 @@ import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.FilterExec;
 import org.apache.spark.sql.execution.ProjectExec;
+import org.apache.spark.sql.execution.QueryExecution;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Strategy;
+import org.apache.spark.sql.internal.SQLConf;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 
@@ -65,7 +67,19 @@ public final class PushedJoinExec extends SparkPlan {
 
   private RDD<InternalRow> run(LogicalPlan plan) {
     plan.setAnalyzed();
-    return session().sessionState().executePlan(plan, CommandExecutionMode.SKIP()).toRdd();
+    QueryExecution execution =
+        session().sessionState().executePlan(plan, CommandExecutionMode.SKIP());
+    SQLConf.withExistingConf(withoutJoinPushDown(), execution::optimizedPlan);
+    return execution.toRdd();
+  }
+
+  /** With the rule, an abandoned join would be pushed down and abandoned endlessly. */
+  private SQLConf withoutJoinPushDown() {
+    SQLConf settings = conf().clone();
+    String key = SQLConf.OPTIMIZER_EXCLUDED_RULES().key();
+    settings.setConfString(
+        key, settings.getConfString(key, "") + "," + new StoreJoinRule().ruleName());
+    return settings;
   }
 
   @Override

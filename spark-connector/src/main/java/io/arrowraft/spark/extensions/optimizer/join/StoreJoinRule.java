@@ -184,15 +184,13 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
             split ->
                 relation(
                         Aggregations.partial(split, rows.orElseThrow()),
-                        () -> split.rowByRow(withoutJoinPushDown(branch)))
+                        () -> split.rowByRow(branch.clone()))
                     .map(groups -> new PushedBranch(split, groups)));
   }
 
   /** Returns a relation with the complete result of a node. */
   private static Optional<LogicalPlan> whole(LogicalPlan node, PipelinePlanner planner) {
-    return planner
-        .vectorized(node)
-        .flatMap(rows -> relation(rows, () -> withoutJoinPushDown(node)));
+    return planner.vectorized(node).flatMap(rows -> relation(rows, node::clone));
   }
 
   private static Optional<LogicalPlan> relation(PlannedRows rows, Supplier<LogicalPlan> fallback) {
@@ -263,11 +261,5 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
                             each instanceof DynamicPruning
                                 || each instanceof BloomFilterMightContain)
                     : node));
-  }
-
-  private static LogicalPlan withoutJoinPushDown(LogicalPlan plan) {
-    LogicalPlan copy = plan.clone();
-    Trees.nodes(copy, Join.class).forEach(join -> join.setTagValue(DECLINED, true));
-    return copy;
   }
 }

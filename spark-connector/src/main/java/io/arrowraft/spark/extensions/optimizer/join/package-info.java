@@ -18,6 +18,7 @@
  * <ol>
  *   <li>A join whose condition can fail keeps its inputs, so reordering causes no new error.
  *   <li>Planning reads no rows.
+ *   <li>The plan that replaces an abandoned join is optimized without {@code StoreJoinRule}.
  * </ol>
  *
  * <p>Threading: a planner serves one plan, on the thread that optimizes it.
