@@ -1,6 +1,8 @@
 package io.arrowraft.spark.catalog;
 
+import io.arrowraft.catalog.change.ReplacedForeignKeys;
 import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.spark.cluster.IdempotentWrite;
 import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
@@ -147,8 +149,20 @@ public final class StagedTikvTable implements StagedTable, SupportsWrite {
   }
 
   private StagedRows stage() {
+    if (mode != Mode.CREATE) {
+      cluster.table(name).ifPresent(this::requireKeptForeignKeys);
+    }
     rows = cluster.catalog().stage(definition);
     return rows;
+  }
+
+  /** The catalog checks this only after the load, and not for rows that derive from the table. */
+  private void requireKeptForeignKeys(TableSchema replaced) {
+    try {
+      ReplacedForeignKeys.requireKept(replaced, definition.toSchema(1));
+    } catch (ArrowraftException rejected) {
+      throw ClusterFailures.translate(rejected);
+    }
   }
 
   @Override

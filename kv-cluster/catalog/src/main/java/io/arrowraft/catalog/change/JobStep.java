@@ -43,6 +43,12 @@ record JobStep(Job job, TableSchema schema) {
     }
     if (job.change() instanceof SchemaChange.Swap swap) {
       requireStagedFor(swap, before);
+      // Rows that derive from the table may be those of an ALTER TABLE that drops a key.
+      if (!swap.isRestore() && swap.unchangedSince().isEmpty()) {
+        ReplacedForeignKeys.requireKept(before, swap.staged());
+      }
+    } else if (job.change() instanceof SchemaChange.Replace replace) {
+      ReplacedForeignKeys.requireKept(before, replace.definition());
     }
     // Block writes first: no row may be written under the old table id once readers use the new
     // one.

@@ -96,6 +96,45 @@ final class IngestionIT extends WriteFixture {
   }
 
   @Test
+  void rejectsReplacementThatWouldDropForeignKey() {
+    String child = "TABLE t (id BIGINT PRIMARY KEY, FOREIGN KEY (id) REFERENCES p (id))";
+    sql.run(
+        "CREATE TABLE p (id BIGINT PRIMARY KEY)", "INSERT INTO p VALUES (0)", "CREATE " + child);
+    assertThat(assertThrows(SqlException.class, () -> ingest(Mode.REPLACE, rows(0, 1, 1))))
+        .hasMessageContaining("would drop its foreign key t_ibfk_1");
+    for (String replacement :
+        List.of(
+            "t (id BIGINT)",
+            "t AS SELECT * FROM t",
+            "p (id BIGINT PRIMARY KEY)",
+            "p AS SELECT 1 AS other")) {
+      assertThat(
+              assertThrows(
+                  SqlException.class, () -> sql.run("CREATE OR REPLACE TABLE " + replacement)))
+          .hasMessageContaining("t_ibfk_1");
+    }
+    sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO t VALUES (9)");
+
+    sql.run("CREATE OR REPLACE " + child);
+    sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO t VALUES (9)");
+    sql.run("ALTER TABLE t DROP CONSTRAINT t_ibfk_1");
+    assertThat(ingest(Mode.REPLACE, rows(9, 10, 1))).isEqualTo(1);
+  }
+
+  @Test
+  void keepsForeignKeyToReplacedParent() {
+    ingest(Mode.CREATE, rows(0, 3, 1));
+    sql.run(
+        "CREATE TABLE child (parent BIGINT, FOREIGN KEY (parent) REFERENCES t (id))",
+        "INSERT INTO child VALUES (1)");
+    assertThat(assertThrows(SqlException.class, () -> ingest(Mode.REPLACE, rows(5, 6, 1))))
+        .hasMessageContaining("child_ibfk_1");
+    ingest(Mode.REPLACE, rows(1, 2, 1));
+    sql.fails(SqlError.ROW_IS_REFERENCED, "DELETE FROM t");
+    sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO child VALUES (2)");
+  }
+
+  @Test
   void largeAppendsAreAtomicWhetherOrNotTheTableIsEmpty() {
     sql.run(
         "CREATE TABLE t (n INT DEFAULT 7, id INT AUTO_INCREMENT PRIMARY KEY, s LONGTEXT, KEY (n), CHECK (id <> 500))");

@@ -81,6 +81,23 @@ class SparkTableRulesIT extends GuestTableTestBase {
   }
 
   @Test
+  void rejectsReplacementThatWouldDropForeignKey() {
+    createTickets();
+    String reason = "would drop its foreign key holder";
+    assertThatThrownBy(() -> sql("REPLACE TABLE $t_c (id BIGINT, guest BIGINT)"))
+        .hasMessageContaining(reason);
+    assertThatThrownBy(() -> sql("CREATE OR REPLACE TABLE $t_c AS SELECT * FROM $t_c"))
+        .hasMessageContaining(reason);
+    assertThatThrownBy(
+            () -> sql("SELECT 5L AS id, 2L AS guest").writeTo("c." + name + "_c").createOrReplace())
+        .hasMessageContaining(reason);
+    assertThatThrownBy(() -> overwrite("_c", "SELECT 5L AS id")).hasMessageContaining(reason);
+
+    sql("ALTER TABLE $t_c DROP CONSTRAINT holder");
+    sql("REPLACE TABLE $t_c (id BIGINT)");
+  }
+
+  @Test
   void setsTheUpdateTimeAndKeepsColumnDefinitionsInAnOverwrite() {
     TableSchema before =
         create(
