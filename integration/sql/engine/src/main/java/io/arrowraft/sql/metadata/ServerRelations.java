@@ -1,6 +1,7 @@
 package io.arrowraft.sql.metadata;
 
 import io.arrowraft.sql.collation.name.MysqlCollations;
+import io.arrowraft.sql.collation.name.NumberedCollation;
 import io.arrowraft.sql.metadata.SystemRelation.Rows;
 import io.arrowraft.sql.metadata.SystemRelation.Source;
 import io.arrowraft.sql.session.ClientSession;
@@ -47,34 +48,19 @@ final class ServerRelations {
     rows.add("utf8mb4", MysqlCollations.DEFAULT, "UTF-8 Unicode", 4);
   }
 
-  /** Lists the names that {@link MysqlCollations#named} accepts. */
   static void collations(Rows rows) {
-    collation(rows, "ascii_bin", 65, false, 1);
-    collation(rows, "ascii_general_ci", 11, true, 1);
-    collation(rows, "binary", 63, true, 1);
-    collation(rows, "latin1_bin", 47, false, 1);
-    collation(rows, "latin1_swedish_ci", 8, true, 1);
-    collation(rows, "utf8mb3_bin", 83, false, 1);
-    collation(rows, "utf8mb3_esperanto_ci", 209, false, 8);
-    collation(rows, "utf8mb3_general_ci", 33, true, 1);
-    collation(rows, "utf8mb3_swedish_ci", 200, false, 8);
-    collation(rows, "utf8mb3_unicode_520_ci", 214, false, 8);
-    collation(rows, "utf8mb3_unicode_ci", 192, false, 8);
-    collation(rows, "utf8mb4_0900_ai_ci", 255, true, 0);
-    collation(rows, "utf8mb4_0900_as_ci", 305, false, 0);
-    collation(rows, "utf8mb4_0900_as_cs", 278, false, 0);
-    collation(rows, "utf8mb4_0900_bin", 309, false, 1);
-    collation(rows, "utf8mb4_bin", 46, false, 1);
-    collation(rows, "utf8mb4_esperanto_ci", 241, false, 8);
-    collation(rows, "utf8mb4_general_ci", 45, false, 1);
-    collation(rows, "utf8mb4_swedish_ci", 232, false, 8);
-    collation(rows, "utf8mb4_unicode_520_ci", 246, false, 8);
-    collation(rows, "utf8mb4_unicode_ci", 224, false, 8);
-  }
-
-  private static void collation(Rows rows, String name, int id, boolean isDefault, int sortLength) {
-    String padding = name.contains("_0900_") || name.equals("binary") ? "NO PAD" : "PAD SPACE";
-    rows.add(name, name.split("_", -1)[0], id, isDefault ? "Yes" : "", "Yes", sortLength, padding);
+    for (NumberedCollation collation : NumberedCollation.ALL) {
+      String name = collation.name();
+      String padding = name.contains("_0900_") || name.equals("binary") ? "NO PAD" : "PAD SPACE";
+      rows.add(
+          name,
+          collation.characterSet(),
+          collation.id(),
+          collation.isDefault() ? "Yes" : "",
+          "Yes",
+          collation.sortLength(),
+          padding);
+    }
   }
 
   static Source variables(boolean global) {

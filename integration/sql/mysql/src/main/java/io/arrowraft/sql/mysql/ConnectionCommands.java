@@ -1,6 +1,7 @@
 package io.arrowraft.sql.mysql;
 
 import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.collation.name.NumberedCollation;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlErrors;
 import io.arrowraft.sql.error.SqlException;
@@ -82,8 +83,10 @@ final class ConnectionCommands implements AutoCloseable {
   }
 
   private void applyLoginCharset() {
-    if (login.charset() != ClientCharset.UTF8) {
-      session.execute("SET NAMES " + login.charset().mysqlName());
+    NumberedCollation collation = login.collation();
+    if (collation.id() != ClientCharset.UTF8.collation()) {
+      session.execute(
+          "SET NAMES '%s' COLLATE '%s'".formatted(collation.characterSet(), collation.name()));
     }
     readVariables();
   }

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.mysql;
 
+import io.arrowraft.sql.collation.name.NumberedCollation;
+import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.Payload;
 
@@ -11,7 +13,7 @@ import io.arrowraft.sql.mysql.wire.Payload;
  */
 record Login(
     int capabilities,
-    ClientCharset charset,
+    NumberedCollation collation,
     String user,
     byte[] proof,
     String database,
@@ -21,7 +23,8 @@ record Login(
   /** Decodes a handshake response after its capability flags. */
   static Login ofHandshake(int capabilities, Payload in) {
     in.int4(); // The client's maximum packet size, which the client enforces itself.
-    ClientCharset charset = ClientCharset.ofCollation(in.int1());
+    NumberedCollation collation = collationWithId(in.int1());
+    ClientCharset charset = ClientCharset.named(collation.characterSet());
     in.skip(RESERVED_BYTES);
     String user = charset.decode(in.terminated());
     byte[] proof =
@@ -32,7 +35,22 @@ record Login(
         Capability.has(capabilities, Capability.CONNECT_WITH_DB)
             ? charset.decode(in.terminated())
             : "";
-    return new Login(capabilities, charset, user, proof, database, charset.decode(in.terminated()));
+    return new Login(
+        capabilities, collation, user, proof, database, charset.decode(in.terminated()));
+  }
+
+  /** The number 0 selects the server's default. */
+  private static NumberedCollation collationWithId(int id) {
+    return NumberedCollation.withId(id == 0 ? ClientCharset.UTF8.collation() : id)
+        .orElseThrow(
+            () ->
+                SqlError.UNKNOWN_CHARACTER_SET.exception(
+                    "The character set or collation with the id %d is not supported. Connect with utf8mb4 and its default collation, or with one that SHOW COLLATION lists.",
+                    id));
+  }
+
+  ClientCharset charset() {
+    return ClientCharset.named(collation.characterSet());
   }
 
   /** Decodes a {@code COM_CHANGE_USER} of the connection that made this request. */
@@ -40,10 +58,11 @@ record Login(
     byte[] name = in.terminated();
     byte[] newProof = in.bytes(in.int1());
     byte[] newDatabase = in.terminated();
-    ClientCharset decoder = in.remaining() > 0 ? ClientCharset.ofCollation(in.int2()) : charset;
+    NumberedCollation newCollation = in.remaining() > 0 ? collationWithId(in.int2()) : collation;
+    ClientCharset decoder = ClientCharset.named(newCollation.characterSet());
     return new Login(
         capabilities,
-        decoder,
+        newCollation,
         decoder.decode(name),
         newProof,
         decoder.decode(newDatabase),

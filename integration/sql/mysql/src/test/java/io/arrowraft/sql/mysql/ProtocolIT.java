@@ -15,6 +15,7 @@ import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_SEND_LONG_DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.sql.collation.name.NumberedCollation;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
@@ -153,6 +154,36 @@ class ProtocolIT {
       assertThat(client.query("SELECT _binary'\u00e9'")).containsExactly("ERROR 1300");
       gbk.send(1, RawClient.login(0, 28, "root", new byte[0], "", Sha2Authentication.PLUGIN));
       assertThat(gbk.receiveSummary()).isEqualTo("ERROR 1115");
+    }
+  }
+
+  @Test
+  void comparesConstantsByTheCollationOfTheLogin() throws IOException {
+    String comparison = "SELECT concat('a' = 'A', ' ', @@character_set_client)";
+    for (NumberedCollation collation : NumberedCollation.ALL) {
+      String expected = (collation.name().endsWith("_ci") ? "1 " : "0 ") + collation.characterSet();
+      try (RawClient client = connect()) {
+        PacketWriter changeUser =
+            command(ConnectionCommands.CHANGE_USER)
+                .ascii("root")
+                .zeros(3)
+                .int2(collation.id())
+                .ascii(Sha2Authentication.PLUGIN)
+                .zeros(1);
+        assertThat(client.call(changeUser)).isEqualTo("OK 2");
+        assertThat(client.query(comparison)).as(collation.name()).startsWith(expected);
+        client.query("SET NAMES utf8mb4");
+        client.call(command(RESET_CONNECTION));
+        assertThat(client.query(comparison)).as(collation.name()).startsWith(expected);
+      }
+    }
+    try (RawClient binary = new RawClient(server.port());
+        RawClient polish = new RawClient(server.port())) {
+      binary.send(1, RawClient.login(0, 46, "root", new byte[0], "", Sha2Authentication.PLUGIN));
+      assertThat(binary.receiveSummary()).isEqualTo("OK 2");
+      assertThat(binary.query(comparison)).startsWith("0 utf8mb4");
+      polish.send(1, RawClient.login(0, 229, "root", new byte[0], "", Sha2Authentication.PLUGIN));
+      assertThat(polish.receiveSummary()).isEqualTo("ERROR 1115");
     }
   }
 

@@ -37,22 +37,6 @@ public enum ClientCharset {
     return characters.toString();
   }
 
-  /** Returns the character set of a collation number in a handshake. */
-  public static ClientCharset ofCollation(int id) {
-    return switch (id) {
-      // 0 selects the server's default, and 63 (binary) requests no conversion.
-      case 0, 33, 45, 46, 63, 76, 83, 223 -> UTF8;
-      case 5, 8, 15, 31, 47, 48, 49, 94 -> LATIN1;
-      case 11, 65 -> ASCII;
-      default -> {
-        if ((id >= 192 && id <= 215) || (id >= 224 && id <= 247) || (id >= 255 && id <= 323)) {
-          yield UTF8;
-        }
-        throw unsupported("of collation " + id);
-      }
-    };
-  }
-
   /** Returns the character set with a MySQL name. */
   public static ClientCharset named(String name) {
     return switch (name.toLowerCase(Locale.ROOT)) {
