@@ -39,6 +39,7 @@ import static io.arrowraft.sql.dialect.Terms.nullOf;
 
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
+import io.arrowraft.sql.dialect.runtime.ComparedTimes;
 import io.arrowraft.sql.dialect.runtime.MysqlConversions;
 import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
@@ -135,10 +136,11 @@ final class MysqlComparisons {
 
   static void define(FunctionTable table) {
     for (Operator operator : Operator.values()) {
-      table.defineInternal(operator.symbol, 2, 2, a -> compareYears(operator, a.get(0), a.get(1)));
+      table.defineInternal(
+          operator.symbol, 2, 2, a -> compareOperands(operator, a.get(0), a.get(1)));
     }
     table.defineInternal(
-        "<>", 2, 2, a -> new Not(compareYears(Operator.EQUAL, a.get(0), a.get(1))));
+        "<>", 2, 2, a -> new Not(compareOperands(Operator.EQUAL, a.get(0), a.get(1))));
     table.defineInternal("not", 1, 1, a -> new Not(truth(a.get(0))));
     table.defineInternal("truth", 1, 1, a -> truth(a.get(0)));
     table.defineInternal("xor", 2, 2, a -> new Not(new EqualTo(truth(a.get(0)), truth(a.get(1)))));
@@ -173,6 +175,14 @@ final class MysqlComparisons {
     return isNumber(other) || isBoolean(other) ? number(value) : text(value);
   }
 
+  /** Compares the operands of a written operator, unlike those of {@code IN} or {@code BETWEEN}. */
+  private static Expression compareOperands(Operator operator, Expression left, Expression right) {
+    return compareYears(
+        operator,
+        TemporalComparisons.operand(left, right),
+        TemporalComparisons.operand(right, left));
+  }
+
   private static Expression equal(Expression left, Expression right) {
     return compare(Operator.EQUAL, left, right);
   }
@@ -195,7 +205,11 @@ final class MysqlComparisons {
     }
     Expression year =
         invoke(MysqlDates.class, "fullYear", INT, cast(Conversions.integer(value), INT));
-    return ifElse(between(number(value), literal(1), literal(99)), List.of(year, value));
+    Expression isShort = between(number(value), literal(1), literal(99));
+    if (isString(value)) {
+      isShort = new Or(isShort, invoke(ComparedTimes.class, "isShortZero", Terms.BOOLEAN, value));
+    }
+    return ifElse(isShort, List.of(year, value));
   }
 
   private static Expression comparePrecise(Operator operator, Expression left, Expression right) {
@@ -205,7 +219,8 @@ final class MysqlComparisons {
       return compareJson(operator, jsonValue(left), jsonValue(right));
     } else if (needsNoConversion(left, right)) {
       return operator.of(left, right);
-    } else if (isConstant(left) && !isConstant(right)) {
+    } else if (isConstant(left)
+        && (!isConstant(right) || (isString(left) && Terms.isTime(right)))) {
       return compare(operator.mirrored(), right, left);
     }
     Expression direct = isConstant(right) ? compareWithConstant(operator, left, right) : null;
@@ -232,7 +247,13 @@ final class MysqlComparisons {
         && operands.stream().noneMatch(Terms::isSparkInterval)) {
       return Conversions::number;
     } else if (operands.stream().anyMatch(Terms::isDateOrTimestamp)) {
-      return Conversions::datetime;
+      return TemporalComparisons::datetime;
+    } else if (operands.stream().anyMatch(Terms::isTime)
+        && operands.stream().anyMatch(Terms::isString)) {
+      return Conversions::text;
+    } else if (operands.stream().anyMatch(Terms::isTime)
+        && operands.stream().anyMatch(Terms::isBoolean)) {
+      return Conversions::number;
     } else if (operands.stream().anyMatch(Terms::isInterval)) {
       return Conversions::time;
     }
@@ -242,10 +263,19 @@ final class MysqlComparisons {
   /** Returns a comparison that leaves {@code column} unconverted, or null if there is none. */
   private static Expression compareWithConstant(
       Operator operator, Expression column, Expression constant) {
-    if (isBoolean(column) && operator == Operator.EQUAL && column.deterministic()) {
+    if (TemporalComparisons.comparesAsNumber(column, constant)) {
+      return null;
+    } else if (isBoolean(column) && operator == Operator.EQUAL && column.deterministic()) {
       Expression number = number(constant);
       Expression valid = new Or(equal(number, literal(0)), equal(number, literal(1)));
       return equalIf(valid, column, truth(number));
+    } else if (Terms.isTime(column)
+        && column.deterministic()
+        && (isString(constant) || isInteger(constant))) {
+      return TemporalComparisons.timeWithConstant(operator, column, constant);
+    } else if (isDate(column) && isNumber(constant)) {
+      // Unlike a string, a number loses its time of day.
+      return operator.of(column, cast(comparedDatetime(constant, DATETIME), DATE));
     } else if (isDate(column) && operator != Operator.NULL_SAFE_EQUAL && column.deterministic()) {
       Expression exact = comparedDatetime(constant, DATETIME);
       Expression floor = cast(exact, DATE);
@@ -371,13 +401,15 @@ final class MysqlComparisons {
       return between(number(value), number(low), number(high));
     }
     return new And(
-        compareYears(Operator.GREATER_OR_EQUAL, value, low),
-        compareYears(Operator.LESS_OR_EQUAL, value, high));
+        compareYears(Operator.GREATER_OR_EQUAL, value, TemporalComparisons.bound(value, low)),
+        compareYears(Operator.LESS_OR_EQUAL, value, TemporalComparisons.bound(value, high)));
   }
 
   private static Expression in(Expression value, List<Expression> given) {
     // MySQL turns a list of one value into an equality.
-    List<Expression> candidates = given.size() == 1 ? List.of(asYear(given.get(0), value)) : given;
+    boolean hasShortYears = given.size() == 1 || given.stream().allMatch(Terms::isString);
+    List<Expression> candidates =
+        hasShortYears ? given.stream().map(each -> asYear(each, value)).toList() : given;
     boolean row = value instanceof CreateNamedStruct;
     if (!row && !isJson(value)) {
       List<Expression> converted = new ArrayList<>();
@@ -403,8 +435,10 @@ final class MysqlComparisons {
   }
 
   private static Expression convertCandidate(Expression value, Expression candidate) {
-    if (isJson(candidate)) {
+    if (isJson(candidate) || TemporalComparisons.comparesAsNumber(value, candidate)) {
       return null;
+    } else if (Terms.isTime(value) && isString(candidate)) {
+      return TemporalComparisons.comparedTime(Operator.EQUAL, value, candidate);
     }
     return isDate(value) && isString(candidate) && !isConstant(value)
         ? invoke(MysqlDates.class, "exactDate", DATE, comparedDatetime(candidate, DATETIME))

@@ -228,7 +228,8 @@ public final class MysqlConversions {
     Long datetime = toDatetime(zero ? text.repeat(8) : text, zone, instant, severity);
     if (datetime == null) {
       throw SqlError.INVALID_COMPARED_DATE.exception(
-          "Incorrect DATETIME value: '%s'", MysqlStrings.excerpt(text));
+          "Incorrect DATETIME value: '%s'. Use a valid date in the form YYYY-MM-DD [hh:mm:ss].",
+          MysqlStrings.excerpt(text));
     }
     return datetime;
   }
