@@ -15,6 +15,7 @@ import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.OuterReference;
+import org.apache.spark.sql.catalyst.expressions.SortOrder;
 
 /** The names of one query block while its clauses are bound, and the results that they need. */
 final class Block {
@@ -76,6 +77,10 @@ final class Block {
   final Set<ExprId> notNull = new HashSet<>();
 
   FromColumns columns = FromColumns.NONE;
+
+  /** The {@link ImplicitOrder} of the tables' rows. */
+  List<SortOrder> inputOrder = List.of();
+
   Map<String, Expr.Window> namedWindows = Map.of();
   Clause clause = Clause.VALUES;
   boolean inAggregate;

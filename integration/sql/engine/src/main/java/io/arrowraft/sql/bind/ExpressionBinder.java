@@ -332,12 +332,21 @@ final class ExpressionBinder {
 
   /** Returns the aggregate or window function of a call, without a window. */
   Expression function(Expr.Call call) {
-    Expression result =
-        MysqlFunctions.aggregate(
-            call.name(), values(call.arguments()), call.distinct(), order(call.order()));
+    List<Expression> arguments = values(call.arguments());
+    List<SortOrder> keys =
+        collectsInInputOrder(call, arguments) ? block.inputOrder : order(call.order());
+    Expression result = MysqlFunctions.aggregate(call.name(), arguments, call.distinct(), keys);
     return call.name().equals(Expr.OPERATOR + "group_concat")
         ? MysqlFunctions.operator("cut", result, planning.groupConcatLengthMax())
         : result;
+  }
+
+  private static boolean collectsInInputOrder(Expr.Call call, List<Expression> arguments) {
+    return MysqlFunctions.collectsValues(call.name())
+        && call.order().isEmpty()
+        && call.over() == null
+        && !call.distinct()
+        && arguments.stream().anyMatch(argument -> !argument.references().isEmpty());
   }
 
   List<SortOrder> order(List<Query.Order> keys) {

@@ -93,7 +93,7 @@ final class InsertBinder {
       Relation from = binder.from(Map.of());
       List<Attribute> carried =
           from.columns().all().stream().map(FromColumns.Entry::value).toList();
-      rows = binder.bind(from, carried);
+      rows = ImplicitOrder.enforce(binder.bind(from, carried));
       count = binder.block().items.size();
       List<Attribute> further = list(rows.output()).subList(count, rows.output().size());
       sourceColumns =
@@ -101,7 +101,7 @@ final class InsertBinder {
               ? sourceColumns
               : from.columns().map(column -> further.get(carried.indexOf(column)));
     } else {
-      rows = queries.bind(query, scope);
+      rows = ImplicitOrder.enforce(queries.bind(query, scope));
       count = rows.output().size();
     }
     target.requireCount(count);

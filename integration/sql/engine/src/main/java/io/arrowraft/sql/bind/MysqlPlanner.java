@@ -41,7 +41,8 @@ public final class MysqlPlanner implements StatementPlanner {
       return new ChangeBinder(queries, change).plan();
     }
     Statement.Read read = (Statement.Read) statement;
-    LogicalPlan bound = withFiniteResults(queries.bind(read.query(), Scope.EMPTY));
+    LogicalPlan bound =
+        ImplicitOrder.enforce(withFiniteResults(queries.bind(read.query(), Scope.EMPTY)));
     if (read.into() != null) {
       bound =
           QueryBinder.converted(

@@ -83,6 +83,8 @@ final class SelectBinder {
   LogicalPlan bind(Relation from, List<Attribute> carried) {
 
     LogicalPlan rows = where(from);
+    ImplicitOrder input = ImplicitOrder.of(rows);
+    block.inputOrder = input.keys();
     block.columns = select.rollup() ? block.columns.nullable() : block.columns;
     bindItems();
     block.clause = Block.Clause.GROUP;
@@ -95,7 +97,7 @@ final class SelectBinder {
         || (having != null && Block.dependsOn(having, block.windows))) {
       throw SqlError.MISPLACED_AGGREGATE.exception("Invalid use of group function");
     }
-    rows = Windows.plan(block.windows, having(grouped ? group(rows) : rows));
+    rows = Windows.plan(block.windows, having(grouped ? group(input.rows()) : rows));
     if (!select.rollup()
         && block.items.stream().anyMatch(item -> item.value.exists(Grouping.class::isInstance))) {
       throw SqlError.MISPLACED_AGGREGATE.exception("GROUPING requires GROUP BY ... WITH ROLLUP.");
@@ -287,6 +289,10 @@ final class SelectBinder {
   }
 
   private LogicalPlan limited(LogicalPlan rows) {
-    return QueryBinder.limit(rows, select.tail().offset(), select.tail().limit());
+    Query.Tail tail = select.tail();
+    boolean keepsAllRows = tail.offset() == 0 && tail.limit() == Query.Tail.UNLIMITED;
+    return keepsAllRows
+        ? rows
+        : QueryBinder.limit(ImplicitOrder.enforce(rows), tail.offset(), tail.limit());
   }
 }

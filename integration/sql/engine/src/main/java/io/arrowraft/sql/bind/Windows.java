@@ -2,6 +2,7 @@ package io.arrowraft.sql.bind;
 
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
+import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -138,15 +139,40 @@ record Windows(ExpressionBinder binder, Block block) {
     return bound.direction() < 0 ? new UnaryMinus(distance) : distance;
   }
 
+  /**
+   * Makes a function of row positions, such as {@code row_number() OVER ()}, see its input's order.
+   */
+  private static Expression withPeersInOrder(WindowExpression call, List<SortOrder> inputOrder) {
+    WindowSpecDefinition spec = call.windowSpec();
+    boolean countsRows =
+        spec.frameSpecification() instanceof SpecifiedWindowFrame frame
+            && frame.frameType().equals(RowFrame$.MODULE$)
+            && !(call.windowFunction() instanceof RankLike);
+    if (inputOrder.isEmpty() || !countsRows) {
+      return call;
+    }
+    List<SortOrder> order = FromColumns.concat(Trees.list(spec.orderSpec()), inputOrder);
+    return new WindowExpression(
+        call.windowFunction(),
+        new WindowSpecDefinition(spec.partitionSpec(), seq(order), spec.frameSpecification()));
+  }
+
   /** Adds one operator for each distinct partitioning and order. */
   static LogicalPlan plan(List<Alias> windows, LogicalPlan input) {
-    Projection operands = new Projection(input);
+    if (windows.isEmpty()) {
+      return input;
+    }
+    ImplicitOrder ordered = ImplicitOrder.of(input);
+    Projection operands = new Projection(ordered.rows());
     Map<List<Object>, List<NamedExpression>> byWindow = new LinkedHashMap<>();
     for (Alias window : windows) {
       Alias call =
           (Alias)
               window.mapChildren(
-                  whole -> operands.addOperands(whole, operand -> !operand.foldable()));
+                  whole ->
+                      operands.addOperands(
+                          withPeersInOrder((WindowExpression) whole, ordered.keys()),
+                          operand -> !operand.foldable()));
       WindowSpecDefinition spec = ((WindowExpression) call.child()).windowSpec();
       byWindow
           .computeIfAbsent(

@@ -98,6 +98,11 @@ public final class MysqlFunctions {
                 .exists(function -> "agg_funcs".equals(function.getGroup())));
   }
 
+  /** Returns whether an aggregate lists its values, so that it accepts sort keys. */
+  public static boolean collectsValues(String name) {
+    return OWN_AGGREGATES.contains(name);
+  }
+
   /** Calls an aggregate or window function. Its result must be passed to {@link #finish}. */
   public static Expression aggregate(
       String name, List<Expression> arguments, boolean distinct, List<SortOrder> order) {

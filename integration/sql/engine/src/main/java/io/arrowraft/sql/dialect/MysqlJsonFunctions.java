@@ -18,6 +18,7 @@ import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
 
 import io.arrowraft.sql.dialect.FunctionTable.CallArguments;
+import io.arrowraft.sql.dialect.runtime.JsonAggregates;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
 import io.arrowraft.sql.dialect.runtime.MysqlJsonDocuments;
 import io.arrowraft.sql.error.SqlError;
@@ -27,6 +28,7 @@ import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.If;
 import org.apache.spark.sql.catalyst.expressions.IsNull;
+import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 
@@ -152,7 +154,8 @@ final class MysqlJsonFunctions {
   }
 
   private static Expression collect(Expression value) {
-    return call("merge", JSON, spark("collect_list", value));
+    Expression part = invoke(JsonAggregates.class, "part", Terms.BINARY, value);
+    return invoke(JsonAggregates.class, "merge", JSON, new ListAgg(part, literal(new byte[0])));
   }
 
   /** Returns the first argument, or its part that an optional path selects. */

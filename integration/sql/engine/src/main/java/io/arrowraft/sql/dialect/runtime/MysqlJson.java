@@ -199,22 +199,6 @@ public final class MysqlJson {
     return variant(object);
   }
 
-  /** Concatenates arrays, or unites objects. Returns NULL if there are none. */
-  public static VariantVal merge(ArrayData parts) {
-    if (parts.numElements() == 0) {
-      return null;
-    }
-    JsonNode result = value(parts, 0);
-    for (int i = 1; i < parts.numElements(); i++) {
-      if (result instanceof ArrayNode array) {
-        array.addAll((ArrayNode) value(parts, i));
-      } else {
-        ((ObjectNode) result).setAll((ObjectNode) value(parts, i));
-      }
-    }
-    return variant(result);
-  }
-
   /** Implements {@code JSON_SET}, {@code JSON_INSERT} and {@code JSON_REPLACE}. */
   public static VariantVal set(
       VariantVal document, ArrayData paths, ArrayData values, boolean insert, boolean replace) {
