@@ -56,6 +56,12 @@ public record ColumnPath(List<Integer> fieldIds, Extraction extraction) {
    */
   public record VariantRemainder(VariantValue value, DataType target) implements Extraction {}
 
+  /**
+   * Returns a whole VARIANT as a STRING, in the form in which MySQL prints a JSON column. The
+   * result is NULL exactly if the stored value is.
+   */
+  public record JsonText() implements Extraction {}
+
   public ColumnPath {
     if (fieldIds.size() > DataType.DEPTH_MAX) {
       throw new PlanException(
@@ -86,7 +92,9 @@ public record ColumnPath(List<Integer> fieldIds, Extraction extraction) {
 
   /** Returns whether the path leads into a VARIANT. */
   public boolean entersVariant() {
-    return extraction instanceof VariantValue || extraction instanceof VariantRemainder;
+    return extraction instanceof VariantValue
+        || extraction instanceof VariantRemainder
+        || extraction instanceof JsonText;
   }
 
   public boolean isWhole() {
@@ -105,6 +113,8 @@ public record ColumnPath(List<Integer> fieldIds, Extraction extraction) {
       text.append(':').append(value.path());
     } else if (extraction instanceof VariantRemainder rest) {
       text.append(':').append(rest.value().path()).append(" not ").append(rest.target().sql());
+    } else if (extraction instanceof JsonText) {
+      text.append(" as JSON");
     }
     return text.append(extraction instanceof Presence ? "?" : "").toString();
   }

@@ -150,6 +150,8 @@ public final class PlanCodec {
         io.arrowraft.coprocessor.plan.proto.ColumnPath.newBuilder().addAllFieldIds(path.fieldIds());
     if (path.extraction() instanceof ColumnPath.Presence) {
       target.setPresence(true);
+    } else if (path.extraction() instanceof ColumnPath.JsonText) {
+      target.setJsonText(true);
     } else if (path.entersVariant()) {
       target.setVariant(VariantTargets.encode(path.extraction()));
     } else {
@@ -322,6 +324,7 @@ public final class PlanCodec {
         switch (path.getExtractionCase()) {
           case VALUE -> new ColumnPath.Value();
           case PRESENCE -> new ColumnPath.Presence();
+          case JSON_TEXT -> new ColumnPath.JsonText();
           case VARIANT -> VariantTargets.decode(path.getVariant());
           case EXTRACTION_NOT_SET ->
               throw new PlanException(

@@ -28,6 +28,7 @@ import io.arrowraft.coprocessor.plan.function.time.DateDiff;
 import io.arrowraft.coprocessor.plan.function.time.DateField;
 import io.arrowraft.coprocessor.plan.function.time.DateTrunc;
 import io.arrowraft.coprocessor.plan.function.time.LocalTimes;
+import io.arrowraft.coprocessor.plan.function.time.NullIfZero;
 import io.arrowraft.coprocessor.plan.function.time.ZoneConversion;
 import io.arrowraft.table.DataType;
 import java.math.RoundingMode;
@@ -146,6 +147,9 @@ public enum ScalarFunction {
   DATE_OF(84, LocalTimes.date()),
   MIDNIGHT(85, LocalTimes.midnight()),
   AT_ZONE(86, new ZoneConversion()),
+  NULL_IF_ZERO(87, new NullIfZero()),
+  AFTER_EPOCH(88, LocalTimes.afterEpoch()),
+  START_OF_YEAR(89, LocalTimes.startOfYear()),
 
   UPPER(100, new CaseMapping("UPPER")),
   LOWER(101, new CaseMapping("LOWER")),
@@ -307,6 +311,7 @@ public enum ScalarFunction {
       case TEXT_OF, BYTES_OF, MD5, SHA1, SHA2, CRC32, HLL_REGISTER -> false;
       case YEAR, QUARTER, MONTH, DAY, DAY_OF_YEAR, DAY_OF_WEEK, WEEK, YEAR_OF_WEEK -> false;
       case DATE_ADD, DATE_DIFF, TRUNC, HOUR, MINUTE, SECOND, DATE_OF, MIDNIGHT, AT_ZONE -> false;
+      case NULL_IF_ZERO, AFTER_EPOCH, START_OF_YEAR -> false;
       case FLOOR, CEIL, SIGN, SQRT, EXP, POWER, LN, LOG2, LOG10, LOG, WIDTH_BUCKET -> false;
       case ASIN, ACOS, ATAN, ATAN2, ATANH, DEGREES, RADIANS -> false;
     };

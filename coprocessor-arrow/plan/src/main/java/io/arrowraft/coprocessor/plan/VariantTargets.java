@@ -40,17 +40,22 @@ public final class VariantTargets {
       return;
     }
     DataType type = column.type();
-    boolean valid =
-        column.path().extraction() instanceof VariantRemainder rest
-            ? isTarget(rest.target())
-                && (type.equals(DataType.VARIANT) || type.equals(DataType.BOOLEAN))
-            : isTarget(type) || type.equals(DataType.VARIANT);
-    if (!valid || column.unsigned()) {
+    if (!produces(column.path().extraction(), type) || column.unsigned()) {
       throw new PlanException(
           Code.INVALID,
           "Cannot read column id %d%s as %s"
               .formatted(column.columnId(), column.path(), type.sql()));
     }
+  }
+
+  private static boolean produces(Extraction extraction, DataType type) {
+    if (extraction instanceof VariantRemainder rest) {
+      return isTarget(rest.target())
+          && (type.equals(DataType.VARIANT) || type.equals(DataType.BOOLEAN));
+    }
+    return extraction instanceof ColumnPath.JsonText
+        ? type.equals(DataType.STRING)
+        : isTarget(type) || type.equals(DataType.VARIANT);
   }
 
   private static boolean isTarget(DataType type) {

@@ -61,10 +61,19 @@ public final class VariantPrinter {
 
   /** Returns a document as MySQL prints it: with spaces, and with shorter names first. */
   public static String mysqlJson(VariantReader reader) {
+    return mysqlJson(reader, 0, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Returns the value at a position as MySQL prints it.
+   *
+   * @param lengthMax printing stops early if the result is longer than this
+   */
+  public static String mysqlJson(VariantReader reader, int at, int lengthMax) {
     VariantPrinter printer =
-        new VariantPrinter(reader, ZoneOffset.UTC, FloatingDigits.SHORTEST, Integer.MAX_VALUE);
+        new VariantPrinter(reader, ZoneOffset.UTC, FloatingDigits.SHORTEST, lengthMax);
     printer.mysql = true;
-    printer.print(0, 1);
+    printer.print(at, 1);
     return printer.out.toString();
   }
 

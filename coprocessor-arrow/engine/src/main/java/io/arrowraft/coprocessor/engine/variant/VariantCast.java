@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.Locale;
+import java.util.function.IntFunction;
 
 /** Casts the values of a variant to one type, by the rules of Spark's {@code VariantGet.cast}. */
 final class VariantCast {
@@ -76,7 +77,8 @@ final class VariantCast {
     switch (reader.kind(at)) {
       case STRING, BINARY ->
           vector.set(row, buffer, reader.bytesStart(at), reader.end(at) - reader.bytesStart(at));
-      case OBJECT, ARRAY -> json(at, vector, row);
+      case OBJECT, ARRAY ->
+          json(limit -> VariantPrinter.json(reader, at, zone, digits, limit), vector, row);
       default ->
           vector.set(
               row,
@@ -85,12 +87,17 @@ final class VariantCast {
     return true;
   }
 
+  /** Sets a row to the text that MySQL prints for the value at a position. */
+  void setMySqlJson(int at, BytesVector vector, int row) {
+    json(limit -> VariantPrinter.mysqlJson(reader, at, limit), vector, row);
+  }
+
   /** Prints with growing limits, so that the memory is reserved before it is allocated. */
-  private void json(int at, BytesVector vector, int row) {
+  private void json(IntFunction<String> printer, BytesVector vector, int row) {
     for (int limit = JSON_CHARACTERS_FIRST; limit <= JSON_CHARACTERS_MAX; limit *= 4) {
       memory.reserve(BYTES_PER_CHARACTER * limit);
       try {
-        String json = VariantPrinter.json(reader, at, zone, digits, limit);
+        String json = printer.apply(limit);
         if (json.length() <= limit) {
           vector.set(row, json.getBytes(StandardCharsets.UTF_8));
           return;

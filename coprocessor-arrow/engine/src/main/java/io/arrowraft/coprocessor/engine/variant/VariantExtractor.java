@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.ColumnPath.JsonText;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantRemainder;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
 import io.arrowraft.coprocessor.plan.ScanColumn;
@@ -17,15 +18,22 @@ import io.arrowraft.table.variant.VariantPath;
 import io.arrowraft.table.variant.VariantReader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.ZoneOffset;
 
-/** Computes a scan column with a {@link VariantValue} or a {@link VariantRemainder}. */
+/**
+ * Computes a scan column with a {@link VariantValue}, a {@link VariantRemainder} or {@link
+ * JsonText}.
+ */
 public final class VariantExtractor {
   private static final ByteBuffer NO_NAMES = ByteBuffer.wrap(Variant.NULL.metadata());
+  private static final VariantValue DOCUMENT =
+      new VariantValue(VariantPath.parse("$"), ZoneOffset.UTC);
 
   private final NestedLayout layout = new NestedLayout();
   private final VariantReader reader = new VariantReader();
   private final ByteBuffer header;
   private final VariantPath path;
+  private final boolean printsJson;
 
   /** Null if the column receives the values unchanged. */
   private final VariantCast cast;
@@ -36,12 +44,13 @@ public final class VariantExtractor {
   public VariantExtractor(ScanColumn column, HeapAllocator memory) {
     VariantValue value;
     DataType target;
+    printsJson = column.path().extraction() instanceof JsonText;
     if (column.path().extraction() instanceof VariantRemainder rest) {
       value = rest.value();
       target = rest.target();
       discarded = Vector.of(target, memory);
     } else {
-      value = (VariantValue) column.path().extraction();
+      value = printsJson ? DOCUMENT : (VariantValue) column.path().extraction();
       target = column.type();
       discarded = null;
     }
@@ -85,6 +94,10 @@ public final class VariantExtractor {
 
   /** Sets a row from the value at a position. Returns false if the row is NULL instead. */
   private boolean set(ByteBuffer buffer, int at, Vector target, int row) {
+    if (printsJson) {
+      cast.setMySqlJson(at, (BytesVector) target, row);
+      return true;
+    }
     if (cast != null) {
       if (reader.kind(at) == VariantKind.NULL) {
         return false;

@@ -4,7 +4,7 @@ import io.arrowraft.sql.dialect.runtime.MysqlDateText;
 import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.session.SqlMode;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -12,7 +12,7 @@ import io.arrowraft.sql.plan.Planning;
 import io.arrowraft.sql.plan.SessionCall;
 import io.arrowraft.sql.syntax.Expr;
 import io.arrowraft.sql.syntax.Query;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

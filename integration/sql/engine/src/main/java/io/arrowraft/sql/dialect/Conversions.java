@@ -41,7 +41,7 @@ import io.arrowraft.sql.dialect.runtime.MysqlJson;
 import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
 import io.arrowraft.sql.dialect.runtime.MysqlStrings;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.CurrentDate;

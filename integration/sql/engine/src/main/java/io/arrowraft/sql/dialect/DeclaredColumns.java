@@ -19,7 +19,7 @@ import io.arrowraft.sql.dialect.runtime.MysqlOperators;
 import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.sql.type.NumberDisplay;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;

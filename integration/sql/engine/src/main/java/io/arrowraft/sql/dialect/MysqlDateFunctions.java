@@ -43,7 +43,7 @@ import io.arrowraft.sql.dialect.runtime.MysqlSleep;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.limit.ExpressionLimits;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Set;

@@ -2,7 +2,6 @@ package io.arrowraft.sql.metadata;
 
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.type.DeclaredType;
-import io.arrowraft.sql.type.ZeroDates;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ExpressionSql;
@@ -12,6 +11,7 @@ import io.arrowraft.table.TableConstraint.ForeignKey;
 import io.arrowraft.table.TableConstraint.ReferentialAction;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.ZeroDates;
 import io.arrowraft.table.encoding.DecimalLayout;
 import java.nio.charset.Charset;
 import java.time.Instant;

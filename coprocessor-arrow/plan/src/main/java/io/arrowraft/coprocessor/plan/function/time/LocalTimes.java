@@ -4,9 +4,10 @@ import io.arrowraft.coprocessor.plan.function.LambdaFunction;
 import io.arrowraft.coprocessor.plan.function.RowFunction;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
+import java.time.LocalDate;
 
 /**
- * Functions on TIMESTAMP_NTZ values. A TIMESTAMP must first be converted with {@link
+ * Functions on DATE and TIMESTAMP_NTZ values. A TIMESTAMP must first be converted with {@link
  * ZoneConversion}.
  */
 public final class LocalTimes {
@@ -27,6 +28,25 @@ public final class LocalTimes {
             result.set(
                 Math.floorMod(Math.floorDiv(arguments.number(0), seconds * SECOND_MICROS), values)),
         Kind.TIMESTAMP_NTZ);
+  }
+
+  /** Creates the function that adds a number of microseconds to 1970-01-01 00:00:00. */
+  public static RowFunction afterEpoch() {
+    return new LambdaFunction(
+        "AFTER_EPOCH",
+        DataType.TIMESTAMP_NTZ,
+        (arguments, result) -> result.set(arguments.number(0)),
+        Kind.BIGINT);
+  }
+
+  /** Creates the function that returns January 1 of a year. */
+  public static RowFunction startOfYear() {
+    return new LambdaFunction(
+        "START_OF_YEAR",
+        DataType.DATE,
+        (arguments, result) ->
+            result.set(LocalDate.ofYearDay((short) arguments.number(0), 1).toEpochDay()),
+        Kind.SMALLINT);
   }
 
   public static RowFunction date() {

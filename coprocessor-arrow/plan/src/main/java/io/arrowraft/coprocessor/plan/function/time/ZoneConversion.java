@@ -22,6 +22,9 @@ import java.util.Optional;
 public final class ZoneConversion extends RowFunction {
   private final ZoneRules rules;
 
+  /** The only offset of a zone without transitions; null for other zones. */
+  private final ZoneOffset fixedOffset;
+
   public ZoneConversion() {
     this(ZoneOffset.UTC.getRules());
   }
@@ -29,6 +32,7 @@ public final class ZoneConversion extends RowFunction {
   private ZoneConversion(ZoneRules rules) {
     super("AT_ZONE");
     this.rules = rules;
+    this.fixedOffset = rules.isFixedOffset() ? rules.getOffset(Instant.EPOCH) : null;
   }
 
   @Override
@@ -50,6 +54,11 @@ public final class ZoneConversion extends RowFunction {
   public void apply(Arguments arguments, Result result) {
     Kind kind = arguments.type(0).kind();
     long micros = arguments.number(0) * (kind == Kind.DATE ? LocalTimes.DAY_MICROS : 1);
+    if (fixedOffset != null) {
+      result.set(
+          kind == Kind.TIMESTAMP ? micros + microsOf(fixedOffset) : micros - microsOf(fixedOffset));
+      return;
+    }
     long seconds = Math.floorDiv(micros, LocalTimes.SECOND_MICROS);
     if (kind == Kind.TIMESTAMP) {
       result.set(micros + microsOf(rules.getOffset(Instant.ofEpochSecond(seconds))));

@@ -8,7 +8,7 @@ import static io.arrowraft.sql.dialect.runtime.MysqlDates.SECOND;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.dialect.runtime;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;

@@ -4,7 +4,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.mysql.wire.Payload;
 import io.arrowraft.sql.text.SqlValue;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;

@@ -7,7 +7,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.type.NumberDisplay;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql.value;
 
 import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.time.LocalDateTime;
 
 /** Formats values as MySQL's text protocol does. */

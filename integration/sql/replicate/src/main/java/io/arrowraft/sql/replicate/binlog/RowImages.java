@@ -5,7 +5,7 @@ import com.github.shyiko.mysql.binlog.event.TableMapEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.AbstractRowsEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.event.deserialization.TableMapEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.io.IOException;
 import java.io.Serializable;
 import java.time.DateTimeException;

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.type;
+package io.arrowraft.table;
 
 import java.time.Instant;
 import java.time.LocalDate;
@@ -17,10 +17,10 @@ public final class ZeroDates {
   public static final LocalDateTime DATETIME = DATE.atStartOfDay();
   public static final Instant TIMESTAMP = DATETIME.toInstant(ZoneOffset.UTC);
 
-  /** The zero date as a Catalyst date. */
+  /** The zero date in days since 1970. */
   public static final int DAYS = (int) DATE.toEpochDay();
 
-  /** The zero date as a Catalyst timestamp, with or without a time zone. */
+  /** The zero date in microseconds since 1970, with or without a time zone. */
   public static final long MICROS = TimeUnit.DAYS.toMicros(DAYS);
 
   private ZeroDates() {}
