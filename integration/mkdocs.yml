@@ -81,6 +81,7 @@ nav:
       - Configuration: spark/configuration.md
       - DDL: spark/ddl.md
       - Data types: spark/types.md
+      - Tables from MySQL: spark/mysql-tables.md
       - Queries and pushdown: spark/queries.md
       - Writes: spark/writes.md
       - Streaming and change feeds: spark/streaming.md

@@ -3,6 +3,7 @@ package io.arrowraft.spark;
 import io.arrowraft.spark.extensions.AnalyzeStrategy;
 import io.arrowraft.spark.extensions.ChangeFeedOptionRule;
 import io.arrowraft.spark.extensions.ChangeSequenceRule;
+import io.arrowraft.spark.extensions.NumericUseRule;
 import io.arrowraft.spark.extensions.RandomSplitRule;
 import io.arrowraft.spark.extensions.ReadTimestampRule;
 import io.arrowraft.spark.extensions.StreamResumeCheck;
@@ -21,6 +22,7 @@ import io.arrowraft.spark.extensions.workarounds.RelationOptionsRule;
 import io.arrowraft.spark.extensions.workarounds.ShowCreateTableRule;
 import io.arrowraft.spark.extensions.workarounds.TimeTravelRelationsRule;
 import io.arrowraft.spark.extensions.workarounds.WrittenLengthsRule;
+import io.arrowraft.spark.extensions.write.AssignedColumnsRule;
 import io.arrowraft.spark.extensions.write.DeferTargetRule;
 import io.arrowraft.spark.extensions.write.MergeStarRules;
 import io.arrowraft.spark.extensions.write.PlanTargetRule;
@@ -59,12 +61,14 @@ public final class TikvSessionExtensions
     extensions.injectResolutionRule(session -> new ChangeFeedOptionRule());
     extensions.injectResolutionRule(session -> new PlanTargetRule());
     extensions.injectResolutionRule(session -> new CharAsStringRule());
+    extensions.injectResolutionRule(session -> new NumericUseRule());
     extensions.injectResolutionRule(session -> new MetadataColumnRules.Hide());
     extensions.injectCheckRule(StreamResumeCheck::new);
     // Post-hoc resolution rules run after Spark has rewritten UPDATE, DELETE and MERGE, and before
     // it validates the rewritten plan.
     extensions.injectPostHocResolutionRule(session -> new RestoreTargetRule());
     extensions.injectPostHocResolutionRule(session -> new MetadataColumnRules.Supply());
+    extensions.injectPostHocResolutionRule(session -> new AssignedColumnsRule());
     extensions.injectPostHocResolutionRule(session -> new GroupFilterRule());
     extensions.injectPostHocResolutionRule(session -> new MergeValuesRule());
     extensions.injectPostHocResolutionRule(session -> new RowCounts.Request());

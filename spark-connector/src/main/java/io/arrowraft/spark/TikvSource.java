@@ -8,6 +8,7 @@ import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.JdbcOptions;
+import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.version.CatalogLookup;
@@ -45,6 +46,9 @@ public final class TikvSource
   static final String SHORT_NAME = TikvReadOptions.FORMAT;
 
   private static final String CATALOG_PREFIX = "spark.sql.catalog.";
+
+  /** Marks the name of a catalog that {@link #withNativeTypes} has derived from another. */
+  private static final String NATIVE_TYPES_INFIX = "__native_";
 
   /** Not a class literal, which would load the class before {@link SupportedSpark} has run. */
   private static final String CATALOG_CLASS = "io.arrowraft.spark.TikvCatalog";
@@ -84,6 +88,45 @@ public final class TikvSource
     SupportedSpark.require();
     CaseInsensitiveStringMap options = JdbcOptions.withAddressesOfUrl(given);
     SparkSession session = SparkSession.active();
+    String catalog = catalogOfCluster(session, options);
+    return NativeTypes.isSet(options)
+        ? withNativeTypes(session, catalog, NativeTypes.of(options))
+        : catalog;
+  }
+
+  /**
+   * Returns a catalog like the given one whose tables have these native types, and registers it if
+   * necessary. Spark loads and reloads a table without the options of a read, so only a catalog can
+   * determine its schema.
+   */
+  private static String withNativeTypes(SparkSession session, String catalog, NativeTypes types) {
+    String prefix = CATALOG_PREFIX + catalog + ".";
+    Map<String, String> settings = new TreeMap<>();
+    CollectionConverters.asJava(session.conf().getAll())
+        .forEach(
+            (key, value) -> {
+              if (key.startsWith(prefix)) {
+                settings.put(key.substring(prefix.length()), value);
+              }
+            });
+    CaseInsensitiveStringMap catalogOptions = new CaseInsensitiveStringMap(settings);
+    if (NativeTypes.ofCatalog(catalogOptions).equals(types)) {
+      return catalog;
+    }
+    String name = catalog + NATIVE_TYPES_INFIX + types.toString().replaceAll("\\W", "_");
+    register(
+        session, name, session.conf().get(CATALOG_PREFIX + catalog), types.fixedIn(catalogOptions));
+    return name;
+  }
+
+  private static void register(
+      SparkSession session, String name, String catalogClass, Map<String, String> options) {
+    options.forEach(
+        (option, value) -> session.conf().set(CATALOG_PREFIX + name + "." + option, value));
+    session.conf().set(CATALOG_PREFIX + name, catalogClass);
+  }
+
+  private static String catalogOfCluster(SparkSession session, CaseInsensitiveStringMap options) {
     String named = ConnectorOption.CATALOG.find(options).orElse(null);
     if (named != null && session.conf().getOption(CATALOG_PREFIX + named).isDefined()) {
       return named;
@@ -102,11 +145,7 @@ public final class TikvSource
       return serving.get();
     }
     String name = named != null ? named : SHORT_NAME + "_" + location.name();
-    location
-        .options()
-        .forEach(
-            (option, value) -> session.conf().set(CATALOG_PREFIX + name + "." + option, value));
-    session.conf().set(CATALOG_PREFIX + name, CATALOG_CLASS);
+    register(session, name, CATALOG_CLASS, location.options());
     return name;
   }
 
@@ -117,6 +156,7 @@ public final class TikvSource
     settings.forEach(
         (key, value) -> {
           if (key.startsWith(CATALOG_PREFIX)
+              && !key.contains(NATIVE_TYPES_INFIX)
               && (value.equals(CATALOG_CLASS)
                   || value.equals(TikvTableCatalog.class.getName())
                   || value.equals(ConnectorCatalog.TRANSACTIONAL))) {

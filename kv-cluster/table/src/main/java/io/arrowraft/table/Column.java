@@ -18,7 +18,8 @@ import java.util.Optional;
  * @param generator how writers produce the values; empty if rows provide them or have a constant
  *     default
  * @param onUpdate present if updates set the column to the current time
- * @param mysqlType empty unless the declared type says less than MySQL's
+ * @param mysqlType empty unless the column was declared in MySQL's dialect, with a type that says
+ *     more than {@code declared} or that Spark converts
  */
 public record Column(
     long id,

@@ -14,4 +14,11 @@ public record MySqlType(String name, List<String> arguments, boolean unsigned) {
     arguments = List.copyOf(arguments);
     SchemaStrings.checkedBytes("The type " + name, name + String.join(",", arguments));
   }
+
+  /**
+   * Returns the digits of a second that a TIME, DATETIME or TIMESTAMP has, and 0 for other types.
+   */
+  public int fractionDigits() {
+    return name.contains("time") && !arguments.isEmpty() ? Integer.parseInt(arguments.get(0)) : 0;
+  }
 }

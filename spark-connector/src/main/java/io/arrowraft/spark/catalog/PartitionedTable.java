@@ -2,7 +2,7 @@ package io.arrowraft.spark.catalog;
 
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.shared.ddl.PartitionClauses;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.PartitionFilter;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.Partitioning;
@@ -38,6 +38,9 @@ import scala.Option;
 interface PartitionedTable extends SupportsAtomicPartitionManagement {
   TableSchema tableSchema();
 
+  /** Returns the table as Spark sees it. */
+  TableMapping mapping();
+
   @Override
   default Transform[] partitioning() {
     return PartitionClauses.of(tableSchema());
@@ -52,7 +55,7 @@ interface PartitionedTable extends SupportsAtomicPartitionManagement {
                     tableSchema()
                         .properties()
                         .containsKey(Partitioning.Kind.PARTITIONED.property()))
-            .map(SparkTypes::field)
+            .map(mapping()::field)
             .toArray(StructField[]::new));
   }
 
@@ -88,7 +91,7 @@ interface PartitionedTable extends SupportsAtomicPartitionManagement {
     Object[] values = new Object[columns.size()];
     for (int i = 0; i < values.length; i++) {
       io.arrowraft.table.Column column = columns.get(i);
-      values[i] = partition.get(i, SparkTypes.field(column).dataType());
+      values[i] = partition.get(i, mapping().field(column).dataType());
       if (values[i] instanceof UTF8String text) {
         values[i] =
             UTF8String.fromString(

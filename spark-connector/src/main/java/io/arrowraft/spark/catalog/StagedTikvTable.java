@@ -14,6 +14,7 @@ import io.arrowraft.spark.shared.ddl.ColumnDefaults;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.spark.shared.ddl.InheritedKeys;
 import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.ImportWrite;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.TableName;
@@ -53,7 +54,13 @@ public final class StagedTikvTable implements StagedTable, SupportsWrite {
   private final TableInfo info;
   private final Map<String, String> properties;
   private final Mode mode;
-  private final Column[] columns;
+
+  /**
+   * The table as the statement declares it, before it inherits anything from the one that it
+   * replaces.
+   */
+  private final TableSchema declared;
+
   private TableDefinition definition;
   private Optional<IdempotentWrite> once = Optional.empty();
 
@@ -76,7 +83,7 @@ public final class StagedTikvTable implements StagedTable, SupportsWrite {
     if (properties.getOrDefault(TableCatalog.PROP_LOCATION, "").endsWith("/" + name)) {
       properties.remove(TableCatalog.PROP_LOCATION);
     }
-    this.columns = ColumnDefaults.columns(define(Optional.empty()));
+    this.declared = define(Optional.empty());
   }
 
   private TableSchema define(Optional<TableSchema> keysFrom) {
@@ -100,7 +107,7 @@ public final class StagedTikvTable implements StagedTable, SupportsWrite {
 
   @Override
   public Column[] columns() {
-    return columns.clone();
+    return ColumnDefaults.columns(declared);
   }
 
   @Override
@@ -143,7 +150,8 @@ public final class StagedTikvTable implements StagedTable, SupportsWrite {
 
       @Override
       public Write build() {
-        return ImportWrite.ofNewTable(cluster, schema, options, StagedTikvTable.this::stage);
+        return ImportWrite.ofNewTable(
+            cluster, schema, SparkTypes.schema(declared), options, StagedTikvTable.this::stage);
       }
     };
   }

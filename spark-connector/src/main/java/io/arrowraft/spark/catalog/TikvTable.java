@@ -6,6 +6,7 @@ import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.read.StampedOptions;
@@ -17,7 +18,8 @@ import io.arrowraft.spark.shared.ddl.StoredConstraint;
 import io.arrowraft.spark.shared.ddl.StreamTables;
 import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.spark.shared.pushdown.HiddenColumn;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.pushdown.NativeColumn;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.spark.write.SinkMetrics;
 import io.arrowraft.spark.write.TikvRowLevelOperation;
@@ -31,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.connector.catalog.Column;
@@ -47,11 +50,9 @@ import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
 import org.apache.spark.sql.connector.write.RowLevelOperationInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
-import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * A Spark table backed by one schema version of a cluster table. It reports no {@link #id}, because
@@ -79,6 +80,7 @@ public class TikvTable
   private final TikvCluster cluster;
   private final TableSchema schema;
   private final CaseInsensitiveStringMap catalogOptions;
+  private final NativeTypes nativeTypes;
   private final OptionalLong timeTravel;
 
   /** The statement that writes to this table, or null if none is known. */
@@ -117,7 +119,8 @@ public class TikvTable
       WriteStatement writing) {
     this.cluster = cluster;
     this.schema = schema;
-    this.catalogOptions = catalogOptions;
+    this.nativeTypes = NativeTypes.ofCatalog(catalogOptions);
+    this.catalogOptions = nativeTypes.fixedIn(catalogOptions);
     this.timeTravel = timeTravel;
     this.writing = writing;
   }
@@ -183,6 +186,11 @@ public class TikvTable
   }
 
   @Override
+  public TableMapping mapping() {
+    return TableMapping.of(schema, nativeTypes);
+  }
+
+  @Override
   public String name() {
     return schema.tableName().toString();
   }
@@ -199,12 +207,12 @@ public class TikvTable
   @Override
   @SuppressWarnings("deprecation") // Spark derives column types and nullability from schema()
   public StructType schema() {
-    return SparkTypes.schema(schema);
+    return mapping().schema();
   }
 
   @Override
   public Column[] columns() {
-    return ColumnDefaults.columns(schema);
+    return ColumnDefaults.columns(mapping());
   }
 
   @Override
@@ -245,7 +253,8 @@ public class TikvTable
   }
 
   public CaseInsensitiveStringMap options(CaseInsensitiveStringMap relationOptions) {
-    return options(catalogOptions, relationOptions);
+    nativeTypes.requireSameIn(relationOptions);
+    return nativeTypes.fixedIn(options(catalogOptions, relationOptions));
   }
 
   /**
@@ -254,15 +263,14 @@ public class TikvTable
   public static CaseInsensitiveStringMap options(
       CaseInsensitiveStringMap catalogOptions, CaseInsensitiveStringMap relationOptions) {
     return TikvReadOptions.merged(
-        TikvReadOptions.merged(
-            catalogOptions,
-            TikvReadOptions.ofSession(CollectionConverters.asJava(SQLConf.get().getAllConfs()))),
+        TikvReadOptions.merged(catalogOptions, TikvReadOptions.ofCurrentSession()),
         relationOptions);
   }
 
   @Override
   public MetadataColumn[] metadataColumns() {
-    return HiddenColumn.of(schema).toArray(MetadataColumn[]::new);
+    return Stream.concat(HiddenColumn.of(schema).stream(), NativeColumn.of(schema).stream())
+        .toArray(MetadataColumn[]::new);
   }
 
   @Override
@@ -327,8 +335,8 @@ public class TikvTable
    */
   private TableSchema schemaAt(long timestamp) {
     TableSchema then = cluster.schemaAt(schema.tableName(), timestamp);
-    List<StructField> columns = List.of(SparkTypes.schema(then).fields());
-    for (StructField resolved : SparkTypes.schema(schema).fields()) {
+    List<StructField> columns = List.of(TableMapping.of(then, nativeTypes).schema().fields());
+    for (StructField resolved : mapping().schema().fields()) {
       if (!columns.contains(resolved)) {
         throw TikvException.of(
             TikvException.Code.INVALID_TIMESTAMP,

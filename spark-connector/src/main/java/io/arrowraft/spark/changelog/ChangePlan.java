@@ -14,6 +14,8 @@ import io.arrowraft.spark.cluster.TaskLocality;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
+import io.arrowraft.spark.options.NativeTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.ChangeRetention;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.NestedTypes;
@@ -29,6 +31,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReader;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructType;
 
 /**
@@ -44,7 +47,17 @@ record ChangePlan(
     TableSchema schema,
     StructType columns,
     ChangelogOptions options,
-    boolean insertsOnly) {
+    boolean insertsOnly,
+    String timeZone) {
+  /** Creates a plan in the time zone of the calling thread's session. */
+  ChangePlan(
+      TikvCluster cluster,
+      TableSchema schema,
+      StructType columns,
+      ChangelogOptions options,
+      boolean insertsOnly) {
+    this(cluster, schema, columns, options, insertsOnly, SQLConf.get().sessionLocalTimeZone());
+  }
 
   String description() {
     return (insertsOnly ? "rows of " : "changes of ") + schema.tableName();
@@ -168,6 +181,8 @@ record ChangePlan(
     return new Readers(
         cluster.history().changes(),
         TableSchemaCodec.encode(schema),
+        options.read().nativeTypes(),
+        timeZone,
         columns,
         insertsOnly,
         options.skipsUpdates(),
@@ -204,6 +219,8 @@ record ChangePlan(
   private record Readers(
       ChangeSource source,
       byte[] schema,
+      NativeTypes nativeTypes,
+      String timeZone,
       StructType columns,
       boolean insertsOnly,
       boolean skipsUpdates,
@@ -220,7 +237,7 @@ record ChangePlan(
       ChangePages pages = source.open(task);
       return new TikvChangeReader(
           insertsOnly ? new InsertedRows(pages, table, skipsUpdates, skipsDeletes) : pages,
-          new ChangeRows(table, columns));
+          new ChangeRows(new TableMapping(table, nativeTypes, timeZone), columns));
     }
   }
 

@@ -7,6 +7,7 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.read.TimestampedScan;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.TableSchema;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.Scan;
@@ -39,7 +40,7 @@ final class ChangelogScanBuilder implements SupportsPushDownRequiredColumns {
     this.interval = interval;
     this.options = options;
     this.end = end;
-    this.columns = ChangeRows.schema(schema);
+    this.columns = ChangeRows.schema(TableMapping.of(schema, options.read().nativeTypes()));
   }
 
   @Override

@@ -48,6 +48,7 @@ public record StreamedTable(TikvTable table, StructType output) implements Suppo
 
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap given) {
+    table.mapping().nativeTypes().requireSameIn(given);
     boolean isLatest = "latest".equalsIgnoreCase(given.get(STARTING_VERSION));
     CaseInsensitiveStringMap start =
         new CaseInsensitiveStringMap(

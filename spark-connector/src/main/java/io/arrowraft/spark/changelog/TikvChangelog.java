@@ -7,9 +7,12 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.ddl.ReservedColumns;
+import io.arrowraft.spark.shared.types.MappedColumn;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.PrimaryKey;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -24,11 +27,9 @@ import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.expressions.Expressions;
 import org.apache.spark.sql.connector.expressions.NamedReference;
 import org.apache.spark.sql.connector.read.ScanBuilder;
-import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * The changelog of a table, using the table's schema at the end of the range. Spark 4.1 has no
@@ -42,6 +43,9 @@ public record TikvChangelog(
     ChangeInterval range,
     CaseInsensitiveStringMap catalogOptions)
     implements Changelog, ChangeFeed {
+  public TikvChangelog {
+    catalogOptions = NativeTypes.ofCatalog(catalogOptions).fixedIn(catalogOptions);
+  }
 
   /**
    * Returns the changelog of a table, or empty if the table does not exist.
@@ -60,8 +64,35 @@ public record TikvChangelog(
             ? tableAt(
                 cluster, name, QueryTimestamp.fixed(cluster, range.upTo().getAsLong()).value())
             : cluster.table(name);
-    return schema.map(
-        found -> new TikvChangelog(cluster, requireNoClash(found), range, catalogOptions));
+    Optional<TikvChangelog> changelog =
+        schema.map(
+            found -> new TikvChangelog(cluster, requireNoClash(found), range, catalogOptions));
+    if (context.deduplicationMode() == ChangelogContext.DeduplicationMode.NET_CHANGES) {
+      changelog.ifPresent(TikvChangelog::requireDistinctKeys);
+    }
+    return changelog.map(Changelog.class::cast);
+  }
+
+  /** Spark combines the changes of rows whose keys it sees as equal. */
+  private void requireDistinctKeys() {
+    for (io.arrowraft.table.Column key : schema.primaryKeyColumns()) {
+      MappedColumn mapped = mapping().mapped(key).orElse(null);
+      if (mapped != null && mapped.mergesValues()) {
+        throw TikvException.of(
+            TikvException.Code.INVALID_REQUEST,
+            "Cannot compute the net changes of table %s, because different values of its key column %s can be equal in Spark. Set '%s%s' to '%s'."
+                .formatted(
+                    schema.tableName(),
+                    key.name(),
+                    TikvReadOptions.SESSION_PREFIX,
+                    ConnectorOption.NATIVE_TYPES,
+                    mapped.conversion().nativeType().word()));
+      }
+    }
+  }
+
+  private TableMapping mapping() {
+    return TableMapping.of(schema, NativeTypes.of(catalogOptions));
   }
 
   /**
@@ -127,14 +158,15 @@ public record TikvChangelog(
 
   @Override
   public Column[] columns() {
+    TableMapping mapping = mapping();
     StructType declared = new StructType();
-    for (StructField field : ChangeRows.schema(schema).fields()) {
+    for (StructField field : ChangeRows.schema(mapping).fields()) {
       declared =
           declared.add(
               field.name(),
               schema
                   .column(field.name())
-                  .map(stored -> SparkTypes.declared(stored.declared()))
+                  .map(stored -> SparkTypes.declared(mapping.type(stored)))
                   .orElse(field.dataType()),
               field.nullable());
     }
@@ -181,10 +213,11 @@ public record TikvChangelog(
 
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+    NativeTypes nativeTypes = NativeTypes.of(catalogOptions);
+    nativeTypes.requireSameIn(options);
     CaseInsensitiveStringMap session =
-        TikvReadOptions.merged(
-            catalogOptions,
-            TikvReadOptions.ofSession(CollectionConverters.asJava(SQLConf.get().getAllConfs())));
+        nativeTypes.fixedIn(
+            TikvReadOptions.merged(catalogOptions, TikvReadOptions.ofCurrentSession()));
     ChangelogOptions parsed = ChangelogOptions.of(options, session);
     if (parsed.skipsDeletes()) {
       throw TikvException.of(

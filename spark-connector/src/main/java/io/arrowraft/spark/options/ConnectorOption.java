@@ -77,6 +77,20 @@ public enum ConnectorOption {
       TEXT,
       null,
       "Reads the snapshot at this date and time, as in `TIMESTAMP AS OF`."),
+  NATIVE_TYPES(
+      "mysql.native-types",
+      Group.READ,
+      TEXT,
+      "none",
+      "The [MySQL types](../spark/mysql-tables.md#native-types) that Spark sees as they are"
+          + " stored: `all`, or a comma-separated list of `tinyint`, `json`, `datetime`, `time`,"
+          + " `year` and `zero-date`. A catalog's value takes precedence over the session's."),
+  PREFER_TIMESTAMP_NTZ(
+      "preferTimestampNTZ",
+      Group.READ,
+      FLAG,
+      false,
+      "Adds `datetime` to `mysql.native-types`. Spark's JDBC source has the same option."),
   PUSH_FILTERS("pushdown.filters", Group.READ, FLAG, true, "Whether the stores evaluate filters."),
   PUSH_AGGREGATES(
       "pushdown.aggregates", Group.READ, FLAG, true, "Whether the stores compute aggregates."),

@@ -13,7 +13,9 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.SupportsV1OverwriteWithSaveAsTable;
+import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Options for reading a table. Read options override session options ({@code
@@ -43,6 +45,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param routing which replicas are read
  * @param index whether the table or an index is read
  * @param hold how long a query protects the versions that it reads from garbage collection
+ * @param nativeTypes the MySQL types that are not converted
  */
 @RecordBuilder
 public record TikvReadOptions(
@@ -67,7 +70,8 @@ public record TikvReadOptions(
     Duration timeout,
     ReplicaRouting routing,
     IndexChoice index,
-    HoldTimes hold)
+    HoldTimes hold,
+    NativeTypes nativeTypes)
     implements TikvReadOptionsBuilder.With {
 
   /** Options that Spark reads or sets itself, and also passes to a write. */
@@ -129,7 +133,8 @@ public record TikvReadOptions(
         new HoldTimes(
             Duration.ofSeconds(ConnectorOption.HOLD_SECONDS_MAX.number(options)),
             Duration.ofSeconds(ConnectorOption.HOLD_SECONDS_IDLE.number(options)),
-            Duration.ofSeconds(ConnectorOption.HOLD_SECONDS_ORPHANED.number(options))));
+            Duration.ofSeconds(ConnectorOption.HOLD_SECONDS_ORPHANED.number(options))),
+        NativeTypes.of(options));
   }
 
   private static ReplicaRouting routing(CaseInsensitiveStringMap options) {
@@ -159,6 +164,11 @@ public record TikvReadOptions(
           }
         });
     return new CaseInsensitiveStringMap(options);
+  }
+
+  /** Returns the connector's options in the configuration of the calling thread's session. */
+  public static CaseInsensitiveStringMap ofCurrentSession() {
+    return ofSession(CollectionConverters.asJava(SQLConf.get().getAllConfs()));
   }
 
   /** Returns the {@code host:port} of each placement driver, in the configured order. */

@@ -39,6 +39,7 @@ record KeyGroups(ScanSpec spec, Column column, List<Expression.Literal> values) 
     }
     return spec.schema().primaryKeyColumns().stream()
         .findFirst()
+        .filter(spec.mapping()::isStored)
         .filter(column -> column.type().isInteger() || column.type().equals(DataType.STRING))
         // Under a collation, 'a' and 'A' have the same key range, but are two groups for Spark.
         .filter(column -> column.collation().isEmpty())

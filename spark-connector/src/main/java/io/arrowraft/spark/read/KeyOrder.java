@@ -56,7 +56,7 @@ final class KeyOrder {
       return new SortOrder[0];
     }
     return positions(spec.schema()).stream()
-        .takeWhile(spec.outputs()::contains)
+        .takeWhile(position -> spec.outputs().contains(position) && spec.isStoredColumn(position))
         .map(position -> FieldReference.column(spec.schema().columns().get(position).name()))
         .map(column -> Expressions.sort(column, SortDirection.ASCENDING))
         .toArray(SortOrder[]::new);

@@ -52,7 +52,7 @@ final class RuntimeFilteredBatch implements Batch {
    */
   RuntimeFilteredBatch and(Predicate[] predicates) {
     ScanSpec spec = unfiltered.spec();
-    TikvExpressions expressions = TikvExpressions.over(spec.schema(), spec.session());
+    TikvExpressions expressions = TikvExpressions.over(spec.mapping(), spec.session());
     for (Predicate predicate : predicates) {
       ScanSpec before = spec;
       spec =

@@ -63,8 +63,10 @@ public final class ScanRewrite {
 
   public void filter(Expression condition) {
     requireOption(options().pushFilters(), ConnectorOption.PUSH_FILTERS);
-    if (!spec.filters().conditions().contains(condition)) {
-      push(spec.withFilters(spec.filters().and(calls().requireInfallible(condition))));
+    TikvFilters narrower = spec.filters().and(condition);
+    if (!narrower.equals(spec.filters())) {
+      calls().requireInfallible(condition);
+      push(spec.withFilters(narrower));
     }
   }
 

@@ -8,12 +8,12 @@ import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.coprocessor.plan.PlanPrinter;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
-import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.pushdown.HiddenColumn;
 import io.arrowraft.spark.shared.pushdown.JoinKeys;
+import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import io.arrowraft.spark.shared.pushdown.NestedColumns;
 import io.arrowraft.spark.shared.pushdown.PlanningSession;
 import io.arrowraft.spark.shared.pushdown.ScanPlan;
@@ -22,8 +22,10 @@ import io.arrowraft.spark.shared.pushdown.TikvFilters;
 import io.arrowraft.spark.shared.pushdown.TikvKeyRanges;
 import io.arrowraft.spark.shared.pushdown.TikvOrder;
 import io.arrowraft.spark.shared.pushdown.TikvSample;
+import io.arrowraft.spark.shared.pushdown.UnwrappedConditions;
 import io.arrowraft.spark.shared.pushdown.VariantColumns;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
@@ -113,6 +115,15 @@ record ScanSpec(
         session);
   }
 
+  TableMapping mapping() {
+    return new TableMapping(schema, options.nativeTypes(), session.timeZone());
+  }
+
+  /** Returns whether a position is that of a table column whose stored values Spark sees. */
+  boolean isStoredColumn(int position) {
+    return position < schema.columns().size() && mapping().isStored(schema.columns().get(position));
+  }
+
   ScanSpec withTopN(TikvOrder wanted, int rows) {
     return withOrder(wanted).withLimit(OptionalInt.of(rows));
   }
@@ -136,11 +147,7 @@ record ScanSpec(
    */
   boolean isSelective() {
     return !joinKeys.isEmpty()
-        || conditions().stream()
-            .anyMatch(
-                condition ->
-                    !(condition instanceof Expression.Call call
-                        && call.function() == ScalarFunction.IS_NOT_NULL));
+        || !conditions().stream().allMatch(UnwrappedConditions::isNotNullTest);
   }
 
   /**
@@ -161,14 +168,11 @@ record ScanSpec(
   /** Returns the table position of the output column at an index, if it is a plain table column. */
   Optional<Integer> positionOf(int index) {
     if (aggregates.isEmpty()) {
-      return outputs.stream()
-          .skip(index)
-          .findFirst()
-          .filter(position -> position < schema.columns().size());
+      return outputs.stream().skip(index).findFirst().filter(this::isStoredColumn);
     }
     List<Expression> keys = aggregates.get().groupBy();
     return index < keys.size() && keys.get(index) instanceof Expression.ColumnReference column
-        ? Optional.of(column.index())
+        ? Optional.of(column.index()).filter(this::isStoredColumn)
         : Optional.empty();
   }
 
@@ -180,6 +184,7 @@ record ScanSpec(
   boolean canBePushed() {
     List<Integer> all = new ArrayList<>(of(schema, options, session).outputs());
     HiddenColumn.of(schema).forEach(hidden -> all.add(hidden.position()));
+    NativeColumn.of(schema).forEach(stored -> all.add(stored.position()));
     Collections.reverse(all);
     return withOutputs(all).isRunnable();
   }
@@ -213,6 +218,7 @@ record ScanSpec(
           result.add(
               HiddenColumn.at(schema, position)
                   .map(HiddenColumn::field)
+                  .or(() -> NativeColumn.at(schema, position).map(NativeColumn::field))
                   .orElseGet(() -> field(position)));
     }
     for (Expression.PathReference part : extracted) {
@@ -222,7 +228,7 @@ record ScanSpec(
   }
 
   private StructField field(int position) {
-    StructField whole = SparkTypes.field(schema.columns().get(position));
+    StructField whole = mapping().field(schema.columns().get(position));
     return pruned.containsKey(position)
         ? new StructField(
             whole.name(),
@@ -239,7 +245,8 @@ record ScanSpec(
             : ScanPlan.columns(
                 schema,
                 Stream.concat(
-                        NestedColumns.outputs(schema, outputs, pruned).stream(), extracted.stream())
+                        NestedColumns.outputs(mapping(), outputs, pruned).stream(),
+                        extracted.stream())
                     .toList(),
                 conditions(),
                 offset.isPresent() ? TikvOrder.NONE : order,

@@ -4,6 +4,7 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.read.columnar.ScanMetric;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.List;
@@ -164,6 +165,10 @@ public final class TikvScan
   /** Returns whether the scan may be given {@link AlignedRanges}. */
   public boolean acceptsAlignment() {
     return !rowLevel && batch.spec().aligned().isEmpty();
+  }
+
+  public TableMapping mapping() {
+    return batch.spec().mapping();
   }
 
   public TableSchema schema() {

@@ -5,6 +5,7 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.pushdown.HiddenColumn;
+import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import io.arrowraft.spark.shared.pushdown.NestedColumns;
 import io.arrowraft.spark.shared.pushdown.NotPushableException;
 import io.arrowraft.spark.shared.pushdown.OrderedPushDown;
@@ -65,8 +66,8 @@ public final class TikvScanBuilder
     PlanningSession session = PlanningSession.current();
     this.cluster = cluster;
     this.timestamp = timestamp;
-    this.expressions = TikvExpressions.over(schema, session);
     this.spec = ScanSpec.of(schema, options, session);
+    this.expressions = TikvExpressions.over(spec.mapping(), session);
   }
 
   /**
@@ -225,6 +226,7 @@ public final class TikvScanBuilder
                           .filter(hidden -> hidden.name().equals(name))
                           .map(HiddenColumn::position)
                           .findFirst())
+              .or(() -> NativeColumn.named(schema, name).map(NativeColumn::position))
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(

@@ -57,7 +57,7 @@ record TikvStatistics(
       Optional<ColumnStatistics> known =
           spec.schema()
               .column(field.name())
-              .filter(column -> spec.aggregates().isEmpty())
+              .filter(column -> spec.aggregates().isEmpty() && spec.mapping().isStored(column))
               .flatMap(column -> of(column, spec, filtered));
       // Spark's filter and join estimation fails on statistics of TIMESTAMP_NTZ columns.
       if (known.isPresent() && !field.dataType().equals(DataTypes.TimestampNTZType)) {

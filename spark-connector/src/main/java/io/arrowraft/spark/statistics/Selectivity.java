@@ -2,6 +2,7 @@ package io.arrowraft.spark.statistics;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.spark.shared.pushdown.UnwrappedConditions;
 import io.arrowraft.spark.shared.pushdown.ValueRanges;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
@@ -78,6 +79,9 @@ public record Selectivity(TableSchema schema, TableStatistics statistics, long r
     if (!(condition instanceof Expression.Call call)) {
       return condition.equals(Expression.Literal.of(true)) ? 1 : OTHER;
     }
+    if (UnwrappedConditions.isNotNullTest(call)) {
+      return 1;
+    }
     List<Expression> arguments = call.arguments();
     return switch (call.function()) {
       case AND -> of(arguments);
@@ -85,7 +89,7 @@ public record Selectivity(TableSchema schema, TableStatistics statistics, long r
       case NOT -> Math.max(isKnown(condition) ? 0 : OTHER, 1 - of(arguments));
       case NOT_EQUAL ->
           1 - of(List.of(new Expression.Call(ScalarFunction.EQUAL, arguments, call.type())));
-      case IS_NOT_NULL -> 1;
+
       case EQUAL, NULL_SAFE_EQUAL, IS_NULL, STARTS_WITH, ENDS_WITH, CONTAINS -> EQUALITY;
       case IN -> Math.min(OTHER, EQUALITY * (arguments.size() - 1));
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> COMPARISON;

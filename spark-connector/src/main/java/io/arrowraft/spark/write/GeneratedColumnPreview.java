@@ -2,9 +2,7 @@ package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
@@ -18,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
-import org.apache.spark.sql.types.StructType;
 
 /**
  * Computes generated columns before a row reaches the client, for a predicate that uses them.
@@ -29,23 +26,23 @@ final class GeneratedColumnPreview implements Serializable {
 
   private final byte[] encodedTable;
   private final GeneratedValues generated;
-  private final StructType rows;
+  private final RowConverter rows;
   private final int[] positions;
 
   // Created on the first use. Tasks that share this object may each create them.
   private transient volatile TableSchema table;
   private transient volatile RowRules rules;
 
-  private GeneratedColumnPreview(TableSchema table, GeneratedValues generated, int[] positions) {
-    this.encodedTable = TableSchemaCodec.encode(table);
+  private GeneratedColumnPreview(TableMapping mapping, GeneratedValues generated, int[] positions) {
+    this.encodedTable = TableSchemaCodec.encode(mapping.table());
     this.generated = generated;
-    this.rows = SparkTypes.schema(table);
+    this.rows = RowConverter.of(mapping);
     this.positions = positions;
   }
 
   /** Returns null if the table produces the values of none of the columns at these positions. */
-  static GeneratedColumnPreview of(TableSchema table, List<Integer> used) {
-    Optional<GeneratedValues> generated = GeneratedValues.of(table);
+  static GeneratedColumnPreview of(TableMapping mapping, List<Integer> used) {
+    Optional<GeneratedValues> generated = GeneratedValues.of(mapping.table());
     int[] positions =
         generated.stream()
             .flatMap(all -> all.slots().stream())
@@ -54,7 +51,7 @@ final class GeneratedColumnPreview implements Serializable {
             .toArray();
     return positions.length == 0
         ? null
-        : new GeneratedColumnPreview(table, generated.orElseThrow(), positions);
+        : new GeneratedColumnPreview(mapping, generated.orElseThrow(), positions);
   }
 
   /** Returns a row in which the used columns have the values that will be stored. */
@@ -63,15 +60,14 @@ final class GeneratedColumnPreview implements Serializable {
       table = TableSchemaCodec.decode(encodedTable);
       rules = new RowRules(table);
     }
-    Object[] values = SparkValues.of(row, rows);
+    Object[] values = rows.values(row);
     generated.clear(values, false);
     Object[] result = new Object[values.length];
-    Arrays.setAll(result, i -> row.isNullAt(i) ? null : row.get(i, rows.fields()[i].dataType()));
+    Arrays.setAll(
+        result, i -> row.isNullAt(i) ? null : row.get(i, rows.schema().fields()[i].dataType()));
     try {
       for (int position : positions) {
-        result[position] =
-            CatalystValues.literal(stored(values, position), rows.fields()[position].dataType())
-                .value();
+        result[position] = rows.toCatalyst(position, stored(values, position));
       }
     } catch (ValueException invalid) {
       throw TikvException.of(

@@ -1,7 +1,6 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.cluster.ImportWriter;
-import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +11,6 @@ import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
-import org.apache.spark.sql.types.StructType;
 
 /**
  * Writes the rows of one task attempt by bulk import. If there are only a few rows, it returns them
@@ -41,7 +39,7 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
    */
   record Factory(
       ImportWriter.Target target,
-      StructType rows,
+      RowConverter rows,
       GeneratedValues generated,
       ReplaceWhere replaceWhere,
       boolean distinct,
@@ -104,13 +102,13 @@ final class ImportDataWriter implements DataWriter<InternalRow> {
       return already;
     }
     if (compact == null) {
-      compact = UnsafeProjection.create(write.rows());
+      compact = UnsafeProjection.create(write.rows().schema());
     }
     return compact.apply(row);
   }
 
   private void insert(InternalRow row) {
-    Object[] values = SparkValues.of(row, write.rows());
+    Object[] values = write.rows().values(row);
     boolean getsKey = write.generated() != null && write.generated().clear(values, false);
     if (!write.distinct() || getsKey || !repeats.isRepeated(values)) {
       writer.insert(values);

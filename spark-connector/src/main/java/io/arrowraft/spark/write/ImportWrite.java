@@ -6,7 +6,7 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.options.TikvWriteOptions;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.spark.write.transaction.TableRead;
 import io.arrowraft.table.TableSchema;
@@ -30,6 +30,7 @@ import org.apache.spark.sql.connector.write.PhysicalWriteInfoImpl;
 import org.apache.spark.sql.connector.write.RequiresDistributionAndOrdering;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.types.StructType;
 
 /**
  * A write whose rows will be the table's only rows. They are imported under a new table id, which
@@ -45,6 +46,7 @@ public final class ImportWrite
   private static final long HELD_BYTES_MAX = 8L << 20;
 
   private final TableSchema table;
+  private final RowConverter converter;
   private final WriteLayout layout;
   private final Supplier<StagedRows> stage;
   private final Consumer<StagedRows> publish;
@@ -65,11 +67,14 @@ public final class ImportWrite
   private ImportWrite(
       TikvCluster cluster,
       TableSchema table,
+      StructType input,
       TikvWriteOptions options,
       Supplier<StagedRows> stage,
       Consumer<StagedRows> publish,
       Optional<TikvBatchWrite> forFewRows) {
+    TableMapping mapping = TableMapping.of(table, options.read().nativeTypes());
     this.table = table;
+    this.converter = RowConverter.of(mapping, input);
     this.distinct = options.upsert() && !table.primaryKeyColumns().isEmpty();
     this.layout =
         distinct
@@ -79,7 +84,7 @@ public final class ImportWrite
     this.readOptions = options.read();
     this.publish = publish;
     this.forFewRows = forFewRows;
-    this.replaceWhere = ReplaceWhere.of(table, options);
+    this.replaceWhere = ReplaceWhere.of(mapping, options);
     this.targetReads =
         new TargetReads(cluster, table.tableName(), options.hold(), Optional.empty());
   }
@@ -87,13 +92,16 @@ public final class ImportWrite
   /**
    * Creates the write for a new table. After the write commits, the caller publishes and closes the
    * {@code StagedRows}.
+   *
+   * @param input the schema of the written rows
    */
   public static Write ofNewTable(
       TikvCluster cluster,
       TableSchema table,
+      StructType input,
       TikvWriteOptions options,
       Supplier<StagedRows> stage) {
-    return new ImportWrite(cluster, table, options, stage, rows -> {}, Optional.empty());
+    return new ImportWrite(cluster, table, input, options, stage, rows -> {}, Optional.empty());
   }
 
   static Write overwrite(WriteTarget target) {
@@ -118,8 +126,7 @@ public final class ImportWrite
   static Write append(WriteTarget target) {
     return of(
         target,
-        Optional.of(
-            new TikvBatchWrite(target, new WriteKind.Append(), SparkTypes.schema(target.schema()))),
+        Optional.of(new TikvBatchWrite(target, new WriteKind.Append(), target.mapping().schema())),
         rows -> rows.append(target.cluster()));
   }
 
@@ -128,6 +135,7 @@ public final class ImportWrite
     return new ImportWrite(
         target.cluster(),
         target.schema(),
+        target.mapping().schema(),
         target.options(),
         () -> {
           target.hold();
@@ -159,7 +167,7 @@ public final class ImportWrite
   private ImportDataWriter.Factory writers(long heldBytesMax) {
     return new ImportDataWriter.Factory(
         staged.target(),
-        SparkTypes.schema(table),
+        converter,
         GeneratedValues.of(table).orElse(null),
         replaceWhere,
         distinct,

@@ -1,8 +1,9 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.PartitionKeys;
@@ -29,9 +30,12 @@ public final class PartitionFilter {
   private PartitionFilter() {}
 
   /** Returns the condition for partitions that are given as {@link PartitionKeys}. */
-  static Column of(TableSchema table, Set<Bytes> partitions) {
+  static Column of(TableMapping mapping, Set<Bytes> partitions) {
+    TableSchema table = mapping.table();
     StructField[] fields =
-        Partitioning.columnsOf(table).stream().map(SparkTypes::field).toArray(StructField[]::new);
+        Partitioning.columnsOf(table).stream()
+            .map(column -> NativeColumn.storedField(mapping, column))
+            .toArray(StructField[]::new);
     List<UnaryOperator<Object>> converters =
         Arrays.stream(fields).map(field -> CatalystValues.converter(field.dataType())).toList();
     PartitionKeys keys = new PartitionKeys(table);

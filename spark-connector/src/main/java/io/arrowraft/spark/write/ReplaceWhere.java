@@ -6,8 +6,8 @@ import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.Column;
-import io.arrowraft.table.TableSchema;
 import java.io.Serializable;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -45,16 +45,16 @@ record ReplaceWhere(
   private static final int SHOWN_VALUE_LENGTH_MAX = 100;
 
   /** Returns null if the options have no predicate. */
-  static ReplaceWhere of(TableSchema table, TikvWriteOptions options) {
-    return options.replaceWhere().map(sql -> compile(table, sql)).orElse(null);
+  static ReplaceWhere of(TableMapping mapping, TikvWriteOptions options) {
+    return options.replaceWhere().map(sql -> compile(mapping, sql)).orElse(null);
   }
 
-  private static ReplaceWhere compile(TableSchema table, String sql) {
-    StructType rows = SparkTypes.schema(table).asNullable();
+  private static ReplaceWhere compile(TableMapping mapping, String sql) {
+    StructType rows = mapping.schema().asNullable();
     SparkSession session = SparkSession.active();
     JavaRDD<Row> none = JavaSparkContext.fromSparkContext(session.sparkContext()).emptyRDD();
     Dataset<Row> matches =
-        session.createDataFrame(none, withLengths(table)).select(functions.expr(sql));
+        session.createDataFrame(none, withLengths(mapping)).select(functions.expr(sql));
     LogicalPlan analyzed = matches.queryExecution().analyzed();
     if (matches.schema().size() != 1
         || !matches.schema().fields()[0].dataType().equals(DataTypes.BooleanType)) {
@@ -70,14 +70,18 @@ record ReplaceWhere(
     List<Integer> used =
         Trees.nodes(predicate, BoundReference.class).stream().map(BoundReference::ordinal).toList();
     return new ReplaceWhere(
-        table.tableName().toString(), sql, rows, predicate, GeneratedColumnPreview.of(table, used));
+        mapping.table().tableName().toString(),
+        sql,
+        rows,
+        predicate,
+        GeneratedColumnPreview.of(mapping, used));
   }
 
   /** Spark pads the operands of a comparison only if a CHAR is described by metadata. */
-  private static StructType withLengths(TableSchema table) {
+  private static StructType withLengths(TableMapping mapping) {
     StructType declared = new StructType();
-    for (Column column : table.columns()) {
-      declared = declared.add(column.name(), SparkTypes.declared(column.declared()));
+    for (Column column : mapping.table().columns()) {
+      declared = declared.add(column.name(), SparkTypes.declared(mapping.type(column)));
     }
     return CharVarcharUtils.replaceCharVarcharWithStringInSchema(declared).asNullable();
   }

@@ -45,7 +45,7 @@ record ReplacedRows(
       throw source.get().conflict();
     }
     Column[] rowId =
-        Arrays.stream(RowIdColumn.rowId(target.schema()).fieldNames())
+        Arrays.stream(RowIdColumn.rowId(target.mapping()).fieldNames())
             .map(ReplacedRows::column)
             .toArray(Column[]::new);
     Dataset<Row> found = matching(target, overwrite.condition(), timestamp).select(rowId);

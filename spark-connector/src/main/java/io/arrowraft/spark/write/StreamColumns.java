@@ -1,9 +1,8 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.NestedValues;
@@ -37,7 +36,11 @@ record StreamColumns(List<Expression> values) implements Serializable {
    * @param supplied null unless the stream is a partial upsert, whose other columns are NULL here
    */
   static StreamColumns of(
-      TableSchema table, StructType stream, Optional<String> sequence, SuppliedColumns supplied) {
+      TableMapping mapping,
+      StructType stream,
+      Optional<String> sequence,
+      SuppliedColumns supplied) {
+    TableSchema table = mapping.table();
     Expression[] values = new Expression[table.columns().size()];
     for (int i = 0; i < stream.size(); i++) {
       StructField field = stream.fields()[i];
@@ -64,15 +67,14 @@ record StreamColumns(List<Expression> values) implements Serializable {
               .convert(
                   column.name(),
                   new BoundReference(i, field.dataType(), true),
-                  SparkTypes.toSpark(column.type()));
+                  mapping.field(column).dataType());
     }
     for (int position = 0; position < values.length; position++) {
       if (values[position] == null) {
         values[position] =
             supplied == null || supplied.positions().contains(position)
-                ? missingValue(table, position)
-                : CatalystValues.literal(
-                    null, SparkTypes.toSpark(table.columns().get(position).type()));
+                ? missingValue(mapping, position)
+                : mapping.omittedValue(table.columns().get(position), null);
       }
     }
     return new StreamColumns(List.of(values));
@@ -93,7 +95,8 @@ record StreamColumns(List<Expression> values) implements Serializable {
         || (sequence.equals(Optional.of(field.name())) && table.column(field.name()).isEmpty());
   }
 
-  private static Expression missingValue(TableSchema table, int position) {
+  private static Expression missingValue(TableMapping mapping, int position) {
+    TableSchema table = mapping.table();
     Column column = table.columns().get(position);
     Optional<Object> value = GeneratedValues.placeholder(table, column).or(column::defaultValue);
     if (value.isEmpty() && !column.nullable()) {
@@ -103,7 +106,7 @@ record StreamColumns(List<Expression> values) implements Serializable {
               + column.name()
               + " is NOT NULL and has no default value. Add it to the stream.");
     }
-    return CatalystValues.literal(value.orElse(null), SparkTypes.toSpark(column.type()));
+    return mapping.omittedValue(column, value.orElse(null));
   }
 
   private static RuntimeException schemaMismatch(TableSchema table, String why) {

@@ -3,8 +3,8 @@ package io.arrowraft.spark.write;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
@@ -74,8 +74,11 @@ public record StreamUpserts(
 
   static StreamUpserts of(WriteTarget target, StructType stream, boolean updateMode) {
     TableSchema table = target.schema();
+    TableMapping mapping = target.mapping();
     List<Column> key = table.primaryKeyColumns();
-    key.forEach(column -> field(stream, column.name()).ifPresent(f -> requireExact(column, f)));
+    key.forEach(
+        column ->
+            field(stream, column.name()).ifPresent(f -> requireExact(mapping.field(column), f)));
     StreamUpserts upserts =
         new StreamUpserts(
             table.tableName().toString(),
@@ -84,7 +87,7 @@ public record StreamUpserts(
                 .map(
                     c ->
                         new BoundReference(
-                            table.indexOf(c.id()), SparkTypes.toSpark(c.type()), true))
+                            table.indexOf(c.id()), mapping.field(c).dataType(), true))
                 .toList(),
             key.stream()
                 .filter(column -> column.collation().isPresent())
@@ -107,9 +110,9 @@ public record StreamUpserts(
    * Rejects a key column whose cast to the table's type could map two different keys to the same
    * value. Rows are grouped by key before they are cast.
    */
-  private static void requireExact(Column column, StructField field) {
+  private static void requireExact(StructField column, StructField field) {
     DataType from = field.dataType();
-    DataType to = SparkTypes.toSpark(column.type());
+    DataType to = column.dataType();
     boolean isExact =
         from.equals(to)
             || (scale(from) >= 0 && (scale(to) >= scale(from) || to.equals(DataTypes.StringType)));

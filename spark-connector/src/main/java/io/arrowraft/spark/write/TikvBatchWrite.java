@@ -2,7 +2,6 @@ package io.arrowraft.spark.write;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.cluster.IdempotentWrite;
-import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.TableRead;
 import io.arrowraft.spark.write.transaction.WrittenPartitions;
@@ -65,7 +64,7 @@ final class TikvBatchWrite implements DeltaBatchWrite {
     this.rows = rows;
     this.replaceWhere =
         kind instanceof WriteKind.Overwrite
-            ? ReplaceWhere.of(target.schema(), target.options())
+            ? ReplaceWhere.of(target.mapping(), target.options())
             : null;
     this.target = target;
     this.kind = kind;
@@ -91,7 +90,7 @@ final class TikvBatchWrite implements DeltaBatchWrite {
         IdempotentWrite.of(target.cluster(), table.tableName(), target.options())
             .map(once -> once.begin(table, timestamp, writeSets))
             .orElseGet(() -> Optional.of(target.cluster().write(table, timestamp, writeSets)));
-    StructType input = supplied() == null ? SparkTypes.schema(table) : rows;
+    StructType input = supplied() == null ? target.mapping().schema() : rows;
     return begun.isPresent() ? writers(begun.get(), input) : new DiscardingWriters();
   }
 
@@ -132,7 +131,7 @@ final class TikvBatchWrite implements DeltaBatchWrite {
           partitions ->
               ReplacedRows.of(
                       target,
-                      new WriteKind.Overwrite(PartitionFilter.of(target.schema(), partitions)),
+                      new WriteKind.Overwrite(PartitionFilter.of(target.mapping(), partitions)),
                       timestamp,
                       tasks,
                       source)
@@ -161,9 +160,9 @@ final class TikvBatchWrite implements DeltaBatchWrite {
             kind instanceof WriteKind.Append
                 ? begun.additions()
                 : partitionLocks.isPresent() ? begun.replacements() : begun.changes(),
-            target.schema(),
+            target.mapping(),
             kind instanceof WriteKind.Upsert)
-        .with(input, distinct, supplied(), replaceWhere);
+        .with(RowConverter.of(target.mapping(), input), distinct, supplied(), replaceWhere);
   }
 
   /**
@@ -190,7 +189,7 @@ final class TikvBatchWrite implements DeltaBatchWrite {
     }
     if (replaced.isPresent()) {
       TikvWriterFactory deleters =
-          TikvWriterFactory.of(transaction.changes(), target.schema(), false);
+          TikvWriterFactory.of(transaction.changes(), target.mapping(), false);
       written = written.plus(replaced.get().delete(deleters));
       replaced.get().requireUnchanged();
     }

@@ -27,7 +27,7 @@ final class TikvDataWriter implements DeltaWriter<InternalRow> {
     if (write.replaceWhere() != null) {
       write.replaceWhere().check(row);
     }
-    Object[] values = SparkValues.of(row, write.rows());
+    Object[] values = write.rows().values(row);
     SuppliedColumns supplied = write.supplied();
     values = supplied == null ? values : supplied.widen(values);
     boolean getsKey = write.generated() != null && write.generated().clear(values, write.upsert());
@@ -44,7 +44,7 @@ final class TikvDataWriter implements DeltaWriter<InternalRow> {
   @Override
   public void update(InternalRow metadata, InternalRow id, InternalRow row) {
     Object[] rowId = SparkValues.of(id, write.rowId());
-    Object[] values = SparkValues.of(row, write.rows());
+    Object[] values = write.rows().updatedValues(row, metadata);
     if (write.generated() != null) {
       write.generated().clearUpdated(values, rowId);
     }

@@ -3,8 +3,9 @@ package io.arrowraft.spark.write;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.read.StampedOptions;
 import io.arrowraft.spark.read.TikvScanBuilder;
+import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import io.arrowraft.spark.shared.pushdown.RowIdColumn;
-import io.arrowraft.table.TableSchema;
+import io.arrowraft.spark.shared.types.TableMapping;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
@@ -61,10 +62,25 @@ public final class TikvRowLevelOperation implements SupportsDelta {
 
   @Override
   public NamedReference[] rowId() {
-    TableSchema schema = target.apply(CaseInsensitiveStringMap.empty()).schema();
-    return Arrays.stream(RowIdColumn.rowId(schema).fieldNames())
+    return Arrays.stream(RowIdColumn.rowId(mapping()).fieldNames())
         .map(FieldReference::column)
         .toArray(NamedReference[]::new);
+  }
+
+  /**
+   * Requests the stored values of converted columns, which an update keeps unless it assigns them.
+   */
+  @Override
+  public NamedReference[] requiredMetadataAttributes() {
+    return command == RowLevelOperation.Command.DELETE
+        ? new NamedReference[0]
+        : NativeColumn.of(mapping().table()).stream()
+            .map(column -> FieldReference.column(column.name()))
+            .toArray(NamedReference[]::new);
+  }
+
+  private TableMapping mapping() {
+    return target.apply(CaseInsensitiveStringMap.empty()).mapping();
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.StreamBatch;
 import java.util.Optional;
@@ -46,7 +45,7 @@ final class TikvStreamingWrite
     StructType rows = info.schema();
     this.columns =
         StreamColumns.of(
-            target.schema(), rows, StreamUpserts.sequenceColumn(target, rows), batch.supplied());
+            target.mapping(), rows, StreamUpserts.sequenceColumn(target, rows), batch.supplied());
     this.upserts =
         batch.kind() instanceof WriteKind.Upsert
             ? StreamUpserts.of(target, rows, query.outputMode().equals(OutputMode.Update()))
@@ -100,7 +99,7 @@ final class TikvStreamingWrite
                 identify(Long.parseLong(number)));
     open = begun.isPresent();
     return new Writers(
-        begun.map(rows -> batch.writers(rows, SparkTypes.schema(target.schema()))).orElse(null),
+        begun.map(rows -> batch.writers(rows, target.mapping().schema())).orElse(null),
         columns,
         upserts);
   }

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.shared.pushdown.RowIdColumn;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.spark.write.transaction.RowSink;
 import io.arrowraft.table.TableSchema;
@@ -20,7 +20,7 @@ import org.apache.spark.sql.types.StructType;
  */
 record TikvWriterFactory(
     RowSink sink,
-    StructType rows,
+    RowConverter rows,
     StructType rowId,
     GeneratedValues generated,
     boolean upsert,
@@ -30,10 +30,11 @@ record TikvWriterFactory(
     implements DeltaWriterFactory {
   private static final long serialVersionUID = 1L;
 
-  public static TikvWriterFactory of(RowSink sink, TableSchema table, boolean upsert) {
+  public static TikvWriterFactory of(RowSink sink, TableMapping mapping, boolean upsert) {
+    TableSchema table = mapping.table();
     return new TikvWriterFactory(
         sink,
-        SparkTypes.schema(table),
+        RowConverter.of(mapping),
         RowIdColumn.rowId(table),
         GeneratedValues.of(table).orElse(null),
         upsert,
@@ -46,7 +47,7 @@ record TikvWriterFactory(
    * Returns a factory for rows of the given schema, which are checked and upserted as specified.
    */
   TikvWriterFactory with(
-      StructType input, boolean once, SuppliedColumns columns, ReplaceWhere predicate) {
+      RowConverter input, boolean once, SuppliedColumns columns, ReplaceWhere predicate) {
     return new TikvWriterFactory(sink, input, rowId, generated, upsert, once, columns, predicate);
   }
 

@@ -107,11 +107,12 @@ record WriteLayout(Mode mode, List<String> columns, int tasks, Optional<String> 
    */
   static WriteLayout ofDelta(WriteTarget target, RowLevelOperation.Command command) {
     Mode mode = target.options().distribution();
+    List<String> rowId = List.of(RowIdColumn.rowId(target.mapping()).fieldNames());
     if (mode == Mode.RANGE || mode == Mode.HASH) {
-      return new WriteLayout(mode, rowId(target.schema()), 0);
+      return new WriteLayout(mode, rowId, 0);
     }
     return command == RowLevelOperation.Command.MERGE
-        ? new WriteLayout(Mode.NONE, rowId(target.schema()), 0)
+        ? new WriteLayout(Mode.NONE, rowId, 0)
         : UNSPECIFIED;
   }
 

@@ -8,6 +8,7 @@ import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.shared.ddl.SchemaMerge;
 import io.arrowraft.spark.shared.ddl.StreamTables;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.TableSchema;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -42,6 +43,10 @@ public record WriteTarget(
     return with(now);
   }
 
+  TableMapping mapping() {
+    return TableMapping.of(schema, options.read().nativeTypes());
+  }
+
   WriteTarget with(TableSchema other) {
     return new WriteTarget(cluster, other, options, statement, asOf);
   }
@@ -72,7 +77,8 @@ public record WriteTarget(
     TableSchema stored = current().schema();
     if (replacesAllRows && options.overwriteSchema()) {
       return with(
-          StreamTables.withColumns(cluster, stored, StreamColumns.stored(with(stored), rows)));
+          StreamTables.withColumns(
+              cluster, with(stored).mapping(), StreamColumns.stored(with(stored), rows)));
     }
     return with(
         options.mergeSchema()

@@ -27,6 +27,8 @@ class OptionDefaultsTest {
   static final List<Option> OPTIONS =
       List.of(
           new Option("timestamp", null, "7"),
+          new Option("mysql.native-types", "none", "json"),
+          new Option("preferTimestampNTZ", "false", "true"),
           new Option("pushdown.filters", "true", "false"),
           new Option("pushdown.aggregates", "true", "false"),
           new Option("pushdown.limit", "true", "false"),

@@ -4,6 +4,7 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.ExpressionSql;
+import io.arrowraft.table.MySqlType;
 import io.arrowraft.table.NestedValues;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableConstraint;
@@ -174,7 +175,7 @@ public final class RowRules {
     return column
         .mysqlType()
         .filter(type -> type.name().equals("datetime") || type.name().equals("timestamp"))
-        .map(type -> type.arguments().isEmpty() ? 0 : Integer.parseInt(type.arguments().get(0)))
+        .map(MySqlType::fractionDigits)
         .map(digits -> time.minusNanos(time.getNano() % (long) Math.pow(10, 9 - digits)))
         .orElse(time);
   }

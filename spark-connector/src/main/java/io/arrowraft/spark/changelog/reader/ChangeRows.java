@@ -5,8 +5,10 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.keyvalue.CommittedChange;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.shared.pushdown.HiddenColumn;
+import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.MappedColumn;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.PrimaryKey;
@@ -68,7 +70,8 @@ public final class ChangeRows {
    * @param requested a subset of the fields of {@link #schema} and the metadata columns of the
    *     table, in any order
    */
-  public ChangeRows(TableSchema table, StructType requested) {
+  public ChangeRows(TableMapping mapping, StructType requested) {
+    TableSchema table = mapping.table();
     reader = new RowReader(table);
     collatedKey =
         table.primaryKeyColumns().stream()
@@ -82,27 +85,38 @@ public final class ChangeRows {
     hidden =
         HiddenColumn.of(table).stream()
             .collect(Collectors.toMap(HiddenColumn::name, HiddenColumn::source));
-    converters =
-        Arrays.stream(requested.fields())
-            .map(field -> CatalystValues.converter(field.dataType()))
-            .toList();
+    converters = Arrays.stream(requested.fields()).map(field -> converter(mapping, field)).toList();
     for (int i = 0; i < names.length; i++) {
-      positions[i] = table.column(names[i]).map(column -> table.indexOf(column.id())).orElse(-1);
+      String name = names[i];
+      positions[i] =
+          table
+              .column(name)
+              .or(() -> NativeColumn.named(table, name).map(NativeColumn::column))
+              .map(column -> table.indexOf(column.id()))
+              .orElse(-1);
     }
   }
 
+  private static UnaryOperator<Object> converter(TableMapping mapping, StructField field) {
+    UnaryOperator<Object> toCatalyst = CatalystValues.converter(field.dataType());
+    MappedColumn mapped =
+        mapping.table().column(field.name()).flatMap(mapping::mapped).orElse(null);
+    return mapped == null ? toCatalyst : stored -> toCatalyst.apply(mapped.toSpark(stored));
+  }
+
   /** Returns the full schema of a table's changelog. */
-  public static StructType schema(TableSchema table) {
+  public static StructType schema(TableMapping mapping) {
+    TableSchema table = mapping.table();
     StructType schema = new StructType();
     for (Column column : table.columns()) {
       // Earlier versions of a row may predate a SET NOT NULL. Other NOT NULL columns must stay so,
       // because Spark rejects a checkpoint whose state has a column that has become nullable.
-      StructField field = SparkTypes.field(column);
+      StructField field = mapping.field(column);
       schema =
           schema.add(
               field.name(),
               field.dataType(),
-              table.evolution().wasEverNullable(column),
+              field.nullable() || table.evolution().wasEverNullable(column),
               field.metadata());
     }
     if (table.primaryKey() instanceof PrimaryKey.HiddenRowId) {

@@ -270,7 +270,7 @@ public final class CatalystExpressions {
         .column(name)
         .filter(stored -> stored.type() instanceof TextType && asBytes)
         .<Expression>map(stored -> Expression.column(table.indexOf(stored.id()), DataType.STRING))
-        .orElseGet(() -> TikvExpressions.column(table, name));
+        .orElseGet(() -> TikvExpressions.column(input.scan().mapping(), name));
   }
 
   private static boolean hasMode(BinaryArithmetic node) {

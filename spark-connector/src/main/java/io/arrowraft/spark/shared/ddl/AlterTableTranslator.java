@@ -2,7 +2,6 @@ package io.arrowraft.spark.shared.ddl;
 
 import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.Partitioning;
@@ -191,8 +190,7 @@ public final class AlterTableTranslator {
     } else if (change instanceof TableChange.UpdateColumnDefaultValue given) {
       Column column = column(name);
       ColumnDefaults.Translated value =
-          ColumnDefaults.translate(
-              name, SparkTypes.toSpark(column.type()), given.newCurrentDefault());
+          ColumnDefaults.translate(table, column, given.newCurrentDefault());
       edits.add(
           value
               .generator()

@@ -1,8 +1,11 @@
 package io.arrowraft.spark.shared.ddl;
 
+import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.shared.types.MappedColumn;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.TableSchema;
@@ -37,30 +40,38 @@ public final class ColumnDefaults {
 
   private ColumnDefaults() {}
 
+  /** Returns the columns with their stored types. */
   public static Column[] columns(TableSchema table) {
-    return table.columns().stream().map(column -> column(table, column)).toArray(Column[]::new);
+    return columns(TableMapping.stored(table));
   }
 
-  private static Column column(TableSchema table, io.arrowraft.table.Column column) {
+  public static Column[] columns(TableMapping mapping) {
+    return mapping.table().columns().stream()
+        .map(column -> column(mapping, column))
+        .toArray(Column[]::new);
+  }
+
+  private static Column column(TableMapping mapping, io.arrowraft.table.Column column) {
     return Column.create(
         column.name(),
-        SparkTypes.declared(column.declared()),
-        column.nullable(),
+        SparkTypes.declared(mapping.type(column)),
+        mapping.isNullable(column),
         column.comment().orElse(null),
-        defaultOf(table, column).orElse(null),
+        defaultOf(mapping, column).orElse(null),
         null);
   }
 
   private static Optional<ColumnDefaultValue> defaultOf(
-      TableSchema table, io.arrowraft.table.Column column) {
-    DataType type = SparkTypes.toSpark(column.type());
+      TableMapping mapping, io.arrowraft.table.Column column) {
+    TableSchema table = mapping.table();
+    DataType type = mapping.field(column).dataType();
     Optional<Literal> placeholder =
         GeneratedValues.placeholder(table, column)
-            .map(value -> CatalystValues.literal(value, type));
+            .map(value -> mapping.omittedValue(column, value));
     if (placeholder.isEmpty()) {
       return column
           .defaultValue()
-          .map(value -> CatalystValues.literal(value, type))
+          .map(value -> mapping.omittedValue(column, value))
           .map(
               value ->
                   new ColumnDefaultValue(
@@ -113,6 +124,22 @@ public final class ColumnDefaults {
     }
     Expression constant = ResolveDefaultColumns.analyze(column, type, given.getSql(), "DEFAULT");
     return new Translated(Optional.ofNullable(evaluate(column, constant)), Optional.empty());
+  }
+
+  /** Translates a new default for a column, which Spark may see in a converted type. */
+  static Translated translate(
+      TableSchema table, io.arrowraft.table.Column column, DefaultValue given) {
+    TableMapping mapping = TableMapping.of(table, NativeTypes.NONE);
+    MappedColumn mapped = mapping.mapped(column).orElse(null);
+    if (mapped != null
+        && given != null
+        && given.getExpression()
+            instanceof org.apache.spark.sql.connector.expressions.Literal<?> constant
+        && constant.dataType().equals(mapping.field(column).dataType())) {
+      Translated converted = translate(column.name(), constant.dataType(), given);
+      return new Translated(converted.constant().map(mapped::toStored), converted.generator());
+    }
+    return translate(column.name(), SparkTypes.toSpark(column.type()), given);
   }
 
   /** Returns the value of a constant expression as the Java type that the client accepts. */

@@ -4,6 +4,7 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
@@ -95,7 +96,9 @@ public final class InheritedKeys {
 
   /** If the new rows have another type, the column gets it, and keeps whatever still applies. */
   private static ColumnDefinition inherit(ColumnDefinition column, Column former) {
-    DataType type = column.type();
+    // The writers convert the rows, so a DATETIME that Spark has read stays a DATETIME.
+    boolean isConverted = TableMapping.isConvertedType(former, column.type());
+    DataType type = isConverted ? former.type() : column.type();
     boolean sameType =
         type.equals(DataType.STRING)
             ? former.type().kind() == DataType.Kind.STRING
@@ -117,6 +120,7 @@ public final class InheritedKeys {
         column.nullable() && former.nullable(),
         column
             .defaultValue()
+            .filter(value -> !isConverted)
             .or(
                 () ->
                     former

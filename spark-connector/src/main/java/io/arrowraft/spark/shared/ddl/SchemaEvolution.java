@@ -1,6 +1,7 @@
 package io.arrowraft.spark.shared.ddl;
 
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.DataType.Field;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.TableSchema;
@@ -36,10 +37,25 @@ public final class SchemaEvolution {
     if (source instanceof StringType && current.get().kind() == Kind.STRING) {
       return false; // keep the column's length and collation
     }
+    if (isConvertedByWriters(table, update)) {
+      return false;
+    }
     return SparkTypes.fromSpark(source)
             .filter(type -> SchemaStep.isWider(current.get(), type))
             .isPresent()
         || !castKeepsValues(source, SparkTypes.toSpark(current.get().valueType()));
+  }
+
+  /** Returns whether the proposed type is the one in which Spark sees a MySQL column. */
+  private static boolean isConvertedByWriters(
+      TableSchema table, TableChange.UpdateColumnType update) {
+    return table
+        .column(update.fieldNames()[0])
+        .flatMap(
+            column ->
+                SparkTypes.scalarFromSpark(update.newDataType())
+                    .filter(type -> TableMapping.isConvertedType(column, type)))
+        .isPresent();
   }
 
   /**

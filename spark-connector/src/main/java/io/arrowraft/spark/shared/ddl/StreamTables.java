@@ -3,7 +3,7 @@ package io.arrowraft.spark.shared.ddl;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.cluster.StagedRows;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.List;
@@ -64,8 +64,10 @@ public final class StreamTables {
    *
    * @return the current schema
    */
-  public static TableSchema withColumns(TikvCluster cluster, TableSchema table, StructType rows) {
-    if (SparkTypes.schema(table).asNullable().catalogString().equals(rows.catalogString())) {
+  public static TableSchema withColumns(
+      TikvCluster cluster, TableMapping mapping, StructType rows) {
+    TableSchema table = mapping.table();
+    if (mapping.schema().asNullable().catalogString().equals(rows.catalogString())) {
       return table;
     }
     Column[] columns =

@@ -55,7 +55,7 @@ final class Casts {
         || (type instanceof DataType.Decimal decimal && decimal.scale() <= PLAIN_SCALE_MAX);
   }
 
-  private static boolean isTime(DataType type) {
+  static boolean isTime(DataType type) {
     return List.of(DataType.DATE, DataType.TIMESTAMP, DataType.TIMESTAMP_NTZ).contains(type);
   }
 
@@ -72,10 +72,16 @@ final class Casts {
       }
     }
     ZoneId known = zone.orElseThrow(() -> new NotPushableException("its time zone is not known"));
-    return Expression.call(
-        ScalarFunction.AT_ZONE,
-        to,
-        value,
-        Expression.Literal.of(DataType.BINARY, ZoneRulesCodec.encode(known.getRules())));
+    Expression rules =
+        Expression.Literal.of(DataType.BINARY, ZoneRulesCodec.encode(known.getRules()));
+    // With a fixed offset, converting a value to the zone and back restores it.
+    if (known.getRules().isFixedOffset()
+        && value instanceof Expression.Call inverse
+        && inverse.function() == ScalarFunction.AT_ZONE
+        && inverse.arguments().get(0).type().equals(to)
+        && inverse.arguments().get(1).equals(rules)) {
+      return inverse.arguments().get(0);
+    }
+    return Expression.call(ScalarFunction.AT_ZONE, to, value, rules);
   }
 }

@@ -133,7 +133,7 @@ public final class FunctionCallTranslator {
    */
   public Expression cast(Expression value, DataType to, Mode mode, Optional<ZoneId> zone) {
     Expression cast = Casts.of(value, to, zone);
-    return cast.equals(value) ? value : inMode((Expression.Call) cast, mode);
+    return !cast.equals(value) && cast instanceof Expression.Call call ? inMode(call, mode) : cast;
   }
 
   /**

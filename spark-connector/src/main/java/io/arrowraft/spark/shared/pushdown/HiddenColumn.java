@@ -53,6 +53,11 @@ public record HiddenColumn(
     return all;
   }
 
+  /** Returns the first position after those of these columns. */
+  static int endPosition(TableSchema table) {
+    return RowIdColumn.position(table) + 3;
+  }
+
   /** Returns the name of the commit timestamp column. */
   public static String commitTimestamp(TableSchema table) {
     return freeName(table, "_commit_ts");

@@ -5,6 +5,7 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.PathReference;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
@@ -73,15 +74,19 @@ public final class NestedColumns {
    * read the contents.
    */
   static Expression presence(Expression value) {
-    return value instanceof PathReference reference
-            && !reference.type().isScalar()
-            && reference.path().extraction() instanceof ColumnPath.Value
+    return value instanceof PathReference reference && isWholeDocument(reference)
         ? new PathReference(
             reference.index(),
             reference.path().extracting(new ColumnPath.Presence()),
             DataType.BOOLEAN,
             reference.name())
         : value;
+  }
+
+  private static boolean isWholeDocument(PathReference reference) {
+    ColumnPath.Extraction extraction = reference.path().extraction();
+    return extraction instanceof ColumnPath.JsonText
+        || (extraction instanceof ColumnPath.Value && !reference.type().isScalar());
   }
 
   /**
@@ -130,16 +135,26 @@ public final class NestedColumns {
    * @param pruned the types of the columns of which Spark requires only some fields, by position
    */
   public static List<Expression> outputs(
-      TableSchema schema, List<Integer> positions, Map<Integer, DataType> pruned) {
+      TableMapping mapping, List<Integer> positions, Map<Integer, DataType> pruned) {
+    TableSchema schema = mapping.table();
     List<Expression> outputs = new ArrayList<>();
     int splitColumns = 0;
     for (int position : positions) {
       if (position >= schema.columns().size()) {
         outputs.add(
-            Expression.column(position, HiddenColumn.at(schema, position).orElseThrow().type()));
+            NativeColumn.at(schema, position)
+                .map(stored -> TikvExpressions.column(mapping, stored.name()))
+                .orElseGet(
+                    () ->
+                        Expression.column(
+                            position, HiddenColumn.at(schema, position).orElseThrow().type())));
         continue;
       }
       Column column = schema.columns().get(position);
+      if (!mapping.isStored(column)) {
+        outputs.add(MappedValues.of(mapping, column).orElseThrow());
+        continue;
+      }
       if (column.type().isScalar()) {
         outputs.add(Expression.column(position, column.type()));
         continue;

@@ -93,7 +93,7 @@ final class OverflowAnalysis {
       case ADD, SUBTRACT, DATE_ADD, DATE_DIFF -> argument(call, 0).add(argument(call, 1));
       case MULTIPLY -> argument(call, 0).multiply(argument(call, 1));
       case REMAINDER -> argument(call, 1);
-      case NEGATE, ABS, CAST -> argument(call, 0);
+      case NEGATE, ABS, CAST, NULL_IF_ZERO -> argument(call, 0);
       case TRUNC -> argument(call, 0).add(DAYS_OF_A_YEAR);
       case YEAR, YEAR_OF_WEEK -> YEARS;
       case QUARTER, MONTH, WEEK, DAY, DAY_OF_YEAR, DAY_OF_WEEK, HOUR, MINUTE, SECOND ->

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.shared.pushdown;
 
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.Optional;
@@ -34,10 +35,21 @@ public record RowIdColumn(String name, DataType type) {
 
   /** Returns the columns that identify a row: the primary key, or else the row id. */
   public static StructType rowId(TableSchema table) {
+    return rowId(TableMapping.stored(table));
+  }
+
+  /**
+   * Like {@link #rowId(TableSchema)}, with a {@link NativeColumn} for each converted key column.
+   */
+  public static StructType rowId(TableMapping mapping) {
+    TableSchema table = mapping.table();
     return new StructType(
         of(table)
             .map(hidden -> Stream.of(hidden.field()))
-            .orElseGet(() -> table.primaryKeyColumns().stream().map(SparkTypes::field))
+            .orElseGet(
+                () ->
+                    table.primaryKeyColumns().stream()
+                        .map(key -> NativeColumn.storedField(mapping, key)))
             .toArray(StructField[]::new));
   }
 

@@ -41,7 +41,7 @@ public final class ScanPlan {
   /**
    * Returns a plan that outputs columns.
    *
-   * @param outputs references to the table's columns or to parts of them
+   * @param outputs expressions over the table's columns or parts of them
    * @param conditions filters over the table's columns
    * @param limit maximum number of rows; a top-N if {@code order} has keys
    */
@@ -59,7 +59,8 @@ public final class ScanPlan {
     if (!order.keys().isEmpty()) {
       plan = plan.then(scan.first(order, limit.orElseThrow()));
     }
-    if (!outputs.stream().map(scan::column).toList().equals(plan.scan().columns())) {
+    if (!outputs.stream().allMatch(ScanPlan::isReference)
+        || !outputs.stream().map(scan::column).toList().equals(plan.scan().columns())) {
       plan = plan.then(new PlanStep.Projection(outputs.stream().map(scan::renumber).toList()));
     }
     return limit.isPresent() && order.keys().isEmpty()

@@ -2,6 +2,7 @@ package io.arrowraft.spark.shared.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
@@ -38,20 +39,28 @@ public final class TikvExpressions {
   }
 
   /** Creates a translator for expressions over a table's columns. */
-  public static TikvExpressions over(TableSchema schema, PlanningSession session) {
-    return new TikvExpressions(new FunctionCallTranslator(session), name -> column(schema, name));
+  public static TikvExpressions over(TableMapping table, PlanningSession session) {
+    return new TikvExpressions(new FunctionCallTranslator(session), name -> column(table, name));
   }
 
   /**
-   * Returns a reference to a table column.
+   * Returns the values that Spark sees in a table column, or in the metadata column for its stored
+   * values.
    *
    * @throws NotPushableException if stores cannot evaluate expressions on the column
    */
-  public static Expression column(TableSchema schema, String name) {
-    Column column =
-        schema
-            .column(name)
-            .orElseThrow(() -> new NotPushableException(name + " is not a stored column"));
+  public static Expression column(TableMapping mapping, String name) {
+    TableSchema schema = mapping.table();
+    return schema
+        .column(name)
+        .map(column -> MappedValues.of(mapping, column).orElseGet(() -> stored(schema, column)))
+        .or(
+            () ->
+                NativeColumn.named(schema, name).map(metadata -> stored(schema, metadata.column())))
+        .orElseThrow(() -> new NotPushableException(name + " is not a stored column"));
+  }
+
+  private static Expression stored(TableSchema schema, Column column) {
     requireComparable(column.declared());
     return column.type().isScalar()
         ? Expression.column(schema.indexOf(column.id()), column.type())

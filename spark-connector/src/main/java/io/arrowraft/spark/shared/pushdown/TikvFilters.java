@@ -23,8 +23,8 @@ public record TikvFilters(List<Pushed> pushed, List<Predicate> residual, List<Ex
     late = List.copyOf(late);
   }
 
-  /** A Spark predicate and its translation. */
-  public record Pushed(Predicate predicate, Expression condition) {}
+  /** A Spark predicate and the conjuncts of its translation. */
+  public record Pushed(Predicate predicate, List<Expression> conditions) {}
 
   public static TikvFilters none() {
     return new TikvFilters(List.of(), List.of(), List.of());
@@ -41,7 +41,7 @@ public record TikvFilters(List<Pushed> pushed, List<Predicate> residual, List<Ex
                   () -> expressions.calls().requireInfallible(expressions.translate(predicate)))
               .filter(translated -> translated.type().kind() == DataType.Kind.BOOLEAN);
       if (condition.isPresent()) {
-        pushed.add(new Pushed(predicate, condition.get()));
+        pushed.add(new Pushed(predicate, UnwrappedConditions.of(condition.get())));
       } else {
         residual.add(predicate);
       }
@@ -61,12 +61,16 @@ public record TikvFilters(List<Pushed> pushed, List<Predicate> residual, List<Ex
    * Returns a copy with an additional condition that the connector's optimizer rule pushed down.
    */
   public TikvFilters and(Expression condition) {
-    return new TikvFilters(
-        pushed, residual, Stream.concat(late.stream(), Stream.of(condition)).toList());
+    List<Expression> present = conditions();
+    Stream<Expression> added =
+        UnwrappedConditions.of(condition).stream().filter(each -> !present.contains(each));
+    return new TikvFilters(pushed, residual, Stream.concat(late.stream(), added).toList());
   }
 
   public List<Expression> conditions() {
-    return Stream.concat(pushed.stream().map(Pushed::condition), late.stream()).toList();
+    return Stream.concat(pushed.stream().flatMap(each -> each.conditions().stream()), late.stream())
+        .distinct()
+        .toList();
   }
 
   public Predicate[] pushedPredicates() {

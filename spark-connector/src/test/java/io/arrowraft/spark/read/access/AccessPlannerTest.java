@@ -11,6 +11,7 @@ import io.arrowraft.spark.options.IndexChoice;
 import io.arrowraft.spark.shared.pushdown.NestedColumns;
 import io.arrowraft.spark.shared.pushdown.ScanPlan;
 import io.arrowraft.spark.shared.pushdown.TikvOrder;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableName;
@@ -42,7 +43,7 @@ class AccessPlannerTest {
     Plan plan =
         ScanPlan.columns(
             schema,
-            NestedColumns.outputs(schema, List.of(0), Map.of()),
+            NestedColumns.outputs(TableMapping.stored(schema), List.of(0), Map.of()),
             conditions,
             TikvOrder.NONE,
             OptionalInt.empty());

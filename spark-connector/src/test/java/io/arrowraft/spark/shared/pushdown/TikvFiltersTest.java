@@ -3,6 +3,7 @@ package io.arrowraft.spark.shared.pushdown;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.coprocessor.plan.PlanPrinter;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -47,7 +48,8 @@ class TikvFiltersTest {
       SCHEMA.columns().stream().map(column -> column.name()).toList();
 
   private static final TikvExpressions EXPRESSIONS =
-      TikvExpressions.over(SCHEMA, new PlanningSession("UTC", true, true, true));
+      TikvExpressions.over(
+          TableMapping.stored(SCHEMA), new PlanningSession("UTC", true, true, true));
 
   private static Expression column(String name) {
     return Expressions.column(name);

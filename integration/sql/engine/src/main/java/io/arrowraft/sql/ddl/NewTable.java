@@ -4,6 +4,7 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.spark.shared.ddl.KeyConstraint;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.ddl.TableElement.Attributes;
 import io.arrowraft.sql.ddl.TableElement.ColumnSpec;
@@ -57,9 +58,7 @@ record NewTable(List<TableElement> elements, TableOptions options) {
                 original.flatMap(column -> column.onUpdate()).isPresent(),
                 MysqlCollations.of(field),
                 original.flatMap(column -> column.comment()));
-        all.add(
-            new ColumnSpec(
-                field.name(), field.dataType(), DeclaredType.of(field.metadata()), attributes));
+        all.add(new ColumnSpec(field.name(), field.dataType(), declaredType(field), attributes));
       }
     }
     TableDefinition table = new NewTable(all, options).definition(name, schemas);
@@ -157,5 +156,18 @@ record NewTable(List<TableElement> elements, TableOptions options) {
 
   private <T extends TableElement> List<T> all(Class<T> kind) {
     return elements.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  /** Returns MySQL's type for a result column. Computed dates and JSON have one too. */
+  private static Optional<DeclaredType> declaredType(StructField field) {
+    DeclaredType closest = DeclaredType.closestTo(field.dataType());
+    return DeclaredType.of(field.metadata())
+        .or(
+            () ->
+                Optional.of(closest)
+                    .filter(
+                        type ->
+                            TableMapping.appliesTo(type.stored())
+                                && type.sparkType().equals(Optional.of(field.dataType()))));
   }
 }

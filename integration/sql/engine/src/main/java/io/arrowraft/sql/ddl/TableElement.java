@@ -1,6 +1,7 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.syntax.Expr;
 import io.arrowraft.sql.type.DeclaredType;
@@ -51,7 +52,10 @@ sealed interface TableElement {
       int digits = Objects.requireNonNullElse(declared.orElse(closest).timePrecision(), 0);
       return List.of(
           new SchemaEdit.SetMySqlType(
-              name, declared.filter(own -> !own.equals(closest)).map(DeclaredType::stored)),
+              name,
+              declared
+                  .filter(own -> !own.equals(closest) || TableMapping.appliesTo(own.stored()))
+                  .map(DeclaredType::stored)),
           new SchemaEdit.SetOnUpdate(
               name,
               Optional.of(new OnUpdate(digits, zone)).filter(clause -> attributes.updatesTime())));

@@ -4,6 +4,7 @@ import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableSchema;
 import java.time.ZoneId;
@@ -11,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
 import org.apache.spark.sql.internal.SQLConf;
-import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /** The environment in which Spark's parser, analyzer and commands run without a Spark session. */
 public final class SessionlessSpark {
@@ -48,10 +48,7 @@ public final class SessionlessSpark {
     TikvCatalog catalog = catalog(context);
     TikvTable table =
         TikvTable.of(
-            catalog.names().cluster(),
-            schema,
-            CaseInsensitiveStringMap.empty(),
-            OptionalLong.empty());
+            catalog.names().cluster(), schema, NativeTypes.ALL.asOptions(), OptionalLong.empty());
     return ResolvedTable.create(catalog, NameResolver.identifier(schema.tableName()), table);
   }
 }

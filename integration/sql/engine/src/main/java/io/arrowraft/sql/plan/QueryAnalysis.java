@@ -10,6 +10,7 @@ import io.arrowraft.spark.changelog.TikvChangelog;
 import io.arrowraft.spark.cluster.ConnectedCluster;
 import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
@@ -64,7 +65,6 @@ import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import scala.Option;
 import scala.collection.immutable.Seq;
 
@@ -193,7 +193,7 @@ final class QueryAnalysis {
     ChangelogContext range = changes.changelogContext();
     TikvCluster cluster = ConnectedCluster.at(context.engine().location());
     Changelog changelog =
-        TikvChangelog.of(cluster, name, range, CaseInsensitiveStringMap.empty())
+        TikvChangelog.of(cluster, name, range, NativeTypes.ALL.asOptions())
             .orElseThrow(
                 () ->
                     SqlError.UNKNOWN_TABLE.exception(

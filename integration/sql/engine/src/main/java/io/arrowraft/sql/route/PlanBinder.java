@@ -6,6 +6,7 @@ import io.arrowraft.spark.changelog.ChangeInterval;
 import io.arrowraft.spark.changelog.TikvChangelog;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.config.SqlSettings;
@@ -52,7 +53,7 @@ final class PlanBinder {
     all.put(ConnectorOption.HOLD_SECONDS_IDLE.key(), "0");
     this.cluster = cluster;
     this.current = current;
-    this.options = new CaseInsensitiveStringMap(all);
+    this.options = NativeTypes.ALL.fixedIn(new CaseInsensitiveStringMap(all));
   }
 
   LogicalPlan bind(LogicalPlan plan, Object[] parameters, long timestamp) {

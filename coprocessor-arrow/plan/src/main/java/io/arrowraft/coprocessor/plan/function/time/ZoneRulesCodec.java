@@ -74,7 +74,7 @@ public final class ZoneRulesCodec {
   }
 
   /** Decodes zone rules, or returns empty if the bytes are malformed. */
-  static Optional<ZoneRules> decode(Bytes bytes) {
+  public static Optional<ZoneRules> decode(Bytes bytes) {
     if (bytes.length() > BYTES_MAX) {
       return Optional.empty();
     }

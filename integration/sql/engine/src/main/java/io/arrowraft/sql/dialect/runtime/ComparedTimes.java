@@ -3,7 +3,7 @@ package io.arrowraft.sql.dialect.runtime;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.type.ZeroDates;
+import io.arrowraft.table.ZeroDates;
 import java.time.DateTimeException;
 import java.util.Objects;
 import java.util.OptionalLong;

@@ -1,0 +1,108 @@
+package io.arrowraft.spark.extensions.write;
+
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.pushdown.NativeColumn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.AttributeSet;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.MergeRows;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.WriteDelta;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.connector.write.RowLevelOperationTable;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+
+/**
+ * Marks the converted columns that an {@code UPDATE} or a clause of {@code MERGE} assigns, by
+ * passing NULL instead of their {@link NativeColumn}. Spark hands whole rows to a writer, which
+ * could otherwise not distinguish {@code SET shipped = NULL} from an unchanged zero date.
+ */
+public final class AssignedColumnsRule extends Rule<LogicalPlan> {
+  @Override
+  public LogicalPlan apply(LogicalPlan plan) {
+    return plan.resolveOperators(Trees.everywhere(AssignedColumnsRule::rewrite));
+  }
+
+  private static LogicalPlan rewrite(LogicalPlan node) {
+    if (!(node instanceof WriteDelta write)
+        || !write.resolved()
+        || !(write.originalTable() instanceof DataSourceV2Relation target)
+        || !(target.table() instanceof TikvTable table)) {
+      return node;
+    }
+    AttributeSet read =
+        Trees.nodes(write.query(), DataSourceV2Relation.class).stream()
+            .filter(scan -> scan.table() instanceof RowLevelOperationTable)
+            .findFirst()
+            .orElse(target)
+            .outputSet();
+    ChangedRows rows =
+        new ChangedRows(
+            List.of(write.query().schema().fieldNames()),
+            read,
+            NativeColumn.of(table.tableSchema()).stream()
+                .filter(NativeColumn::isNullable)
+                .toList());
+    return rows.converted.isEmpty() ? node : node.mapChildren(rows::marked);
+  }
+
+  /**
+   * The rows that the statement passes to its writer.
+   *
+   * @param names the names of their columns
+   * @param target the columns that the statement reads from its target
+   */
+  private record ChangedRows(
+      List<String> names, AttributeSet target, List<NativeColumn> converted) {
+    LogicalPlan marked(LogicalPlan query) {
+      if (query instanceof Project update) {
+        List<Expression> values = marked(Trees.list(update.expressions()));
+        List<NamedExpression> columns = new ArrayList<>();
+        for (Expression value : values) {
+          columns.add(
+              value instanceof NamedExpression named
+                  ? named
+                  : Trees.alias(value, names.get(columns.size())));
+        }
+        return new Project(Trees.seq(columns), update.child());
+      }
+      return query.mapExpressions(
+          clause ->
+              clause instanceof MergeRows.Keep keep
+                  ? Trees.copy(
+                      clause, Map.of("output", old -> Trees.seq(marked(Trees.list(keep.output())))))
+                  : clause);
+    }
+
+    private List<Expression> marked(List<Expression> row) {
+      List<Expression> marked = new ArrayList<>(row);
+      for (NativeColumn stored : converted) {
+        String name = stored.column().name();
+        if (names.contains(stored.name()) && !isTargetColumn(row.get(names.indexOf(name)), name)) {
+          marked.set(names.indexOf(stored.name()), new Literal(null, stored.dataType()));
+        }
+      }
+      return marked;
+    }
+
+    private boolean isTargetColumn(Expression value, String name) {
+      // Spark casts every assigned value, even in SET active = active.
+      if (value instanceof Alias
+          || (value instanceof Cast cast && cast.child().dataType().equals(cast.dataType()))) {
+        return isTargetColumn(value.children().head(), name);
+      }
+      return value instanceof Attribute column
+          && target.contains(column)
+          && column.name().equalsIgnoreCase(name);
+    }
+  }
+}
