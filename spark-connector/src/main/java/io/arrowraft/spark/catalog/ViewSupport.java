@@ -3,12 +3,14 @@ package io.arrowraft.spark.catalog;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.ddl.ViewConditions;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
@@ -51,7 +53,13 @@ public interface ViewSupport extends ConnectorCatalog, RelationCatalog {
   private Optional<View> findView(Identifier identifier) {
     NameResolver names = names();
     return names
-        .find(identifier, name -> names.cluster().view(name, names.timestamp()))
+        .find(
+            identifier,
+            name ->
+                names
+                    .cluster()
+                    .view(name, names.timestamp())
+                    .map(view -> ServerView.adapt(this, name, view)))
         .map(this::toSpark);
   }
 
@@ -114,8 +122,28 @@ public interface ViewSupport extends ConnectorCatalog, RelationCatalog {
   private boolean replace(Identifier identifier, View view) {
     return names()
         .resolve(identifier)
-        .filter(name -> stored().replaceView(name, fromSpark(view)))
+        .filter(name -> stored().replaceView(name, replacement(name, fromSpark(view))))
         .isPresent();
+  }
+
+  /**
+   * To change a property, Spark passes back the loaded view, which {@link ServerView} has adapted.
+   */
+  private ViewDefinition replacement(TableName name, ViewDefinition given) {
+    return ViewConditions.of(given)
+        .flatMap(adapted -> names().cluster().view(name, OptionalLong.empty()))
+        .map(
+            old ->
+                new ViewDefinition(
+                    old.query(),
+                    old.columns(),
+                    old.queryColumns(),
+                    given.schemaMode(),
+                    old.catalog(),
+                    old.namespace(),
+                    old.settings(),
+                    given.properties()))
+        .orElse(given);
   }
 
   @Override

@@ -62,7 +62,7 @@ public final class CollationCalls {
   }
 
   /** Replaces a result of {@link #inCase} with the closest function of Spark. */
-  public static Expression withSparkCase(Expression node) {
+  private static Expression withSparkCase(Expression node) {
     return switch (methodOf(node)) {
       case SIMPLE_UPPER -> new Upper(node.children().head());
       case SIMPLE_LOWER -> new Lower(node.children().head());

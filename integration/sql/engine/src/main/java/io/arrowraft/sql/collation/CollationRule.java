@@ -7,6 +7,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.collation.name.MysqlCollations;
 import io.arrowraft.sql.correlation.PerRowValue;
+import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -65,11 +66,21 @@ public final class CollationRule {
     return list(rule.rewrite(analyzed).output()).stream().map(rule.collations::nameOf).toList();
   }
 
+  /** Returns a collation that a query applies to its columns, and that Spark does not have. */
+  public static Optional<Collation> unknownToSpark(LogicalPlan analyzed) {
+    CollationRule rule = new CollationRule(analyzed, MysqlCollations.BINARY);
+    rule.rewrite(analyzed);
+    return rule.collations.applied().stream()
+        .filter(collation -> collation != Collation.UTF8_LCASE)
+        .findFirst();
+  }
+
   private LogicalPlan rewrite(LogicalPlan query) {
     LogicalPlan plan = query;
     for (Rule<LogicalPlan> rule : SET_OPERATIONS) {
       plan = rule.apply(plan);
     }
+    SparkSqlViews.propagate(plan);
     return plan.transformUp(everywhere(CollationRule::withOwnOutput))
         .transformUpWithNewOutput(
             PartialFunction.fromFunction(this::withNewOutput), node -> false, node -> true);
@@ -102,8 +113,9 @@ public final class CollationRule {
   }
 
   private LogicalPlan rewriteOperator(LogicalPlan node) {
-    LogicalPlan result =
-        withRewrittenSubqueries(node).transformExpressionsUp(everywhere(expressions::rewrite));
+    LogicalPlan withSubqueries = withRewrittenSubqueries(node);
+    collations.enter(node);
+    LogicalPlan result = withSubqueries.transformExpressionsUp(everywhere(expressions::rewrite));
     collations.add(result);
     if (result instanceof Distinct distinct && result.output().exists(collations::isCollated)) {
       List<Attribute> columns = list(result.output());

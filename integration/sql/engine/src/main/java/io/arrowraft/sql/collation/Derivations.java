@@ -11,12 +11,16 @@ import io.arrowraft.sql.correlation.PerRowValue;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
 import io.arrowraft.sql.dialect.runtime.MysqlJsonDocuments;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
+import io.arrowraft.table.TextType;
 import io.arrowraft.table.collation.Collation;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -87,6 +91,8 @@ final class Derivations {
 
   private final Map<Long, Derivation> outerValues = new HashMap<>();
   private final String ofConstants;
+  private final Set<Collation> applied = EnumSet.noneOf(Collation.class);
+  private boolean inSparkSqlView;
 
   Derivations(LogicalPlan root, String ofConstants) {
     this.ofConstants = ofConstants;
@@ -109,7 +115,30 @@ final class Derivations {
       throw SqlError.ILLEGAL_MIX_OF_COLLATIONS.exception(
           "Illegal mix of collations %s. Add COLLATE to one of the operands.", merged.name);
     }
-    return MysqlCollations.named(merged.strength == Strength.CONSTANT ? ofConstants : merged.name);
+    boolean ofConnection = merged.strength == Strength.CONSTANT && !inSparkSqlView;
+    Optional<Collation> collation = MysqlCollations.named(ofConnection ? ofConstants : merged.name);
+    collation.filter(any -> !inSparkSqlView).ifPresent(applied::add);
+    return collation;
+  }
+
+  /** Sets the operator to which the following calls refer. */
+  void enter(LogicalPlan node) {
+    inSparkSqlView = SparkSqlViews.contain(node);
+  }
+
+  /** Returns the results of {@link #of} outside the views in Spark SQL. */
+  Set<Collation> applied() {
+    return applied;
+  }
+
+  private Derivation ofStored(Column column) {
+    boolean isHidden = inSparkSqlView && TextType.mysqlCollationOf(column.declared()).isPresent();
+    Optional<Collation> collation = isHidden ? Optional.empty() : column.collation();
+    return new Derivation(
+        collation.equals(Optional.of(Collation.LATIN1_SWEDISH_CI))
+            ? Strength.LATIN1_COLUMN
+            : Strength.COLUMN,
+        MysqlCollations.nameOf(collation));
   }
 
   /** Returns the name of the collation that a string has from columns or from {@code COLLATE}. */
@@ -140,15 +169,7 @@ final class Derivations {
             .tableSchema()
             .column(column.name())
             .filter(found -> found.type().kind() == Kind.STRING)
-            .ifPresent(
-                found ->
-                    columns.put(
-                        column.exprId(),
-                        new Derivation(
-                            found.collation().equals(Optional.of(Collation.LATIN1_SWEDISH_CI))
-                                ? Strength.LATIN1_COLUMN
-                                : Strength.COLUMN,
-                            MysqlCollations.nameOf(found.collation()))));
+            .ifPresent(found -> columns.put(column.exprId(), ofStored(found)));
       }
     } else if (node instanceof DataSourceV2Relation || node instanceof LocalRelation) {
       for (Attribute column : list(node.output())) {

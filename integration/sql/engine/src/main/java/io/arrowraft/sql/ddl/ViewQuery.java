@@ -1,8 +1,9 @@
 package io.arrowraft.sql.ddl;
 
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.ViewConditions;
+import io.arrowraft.sql.collation.SparkSqlViews;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.limit.ExpressionLimits;
 import io.arrowraft.sql.limit.LimitedParser;
@@ -10,7 +11,6 @@ import io.arrowraft.sql.metadata.SqlQuoting;
 import io.arrowraft.sql.metadata.SystemTables;
 import io.arrowraft.sql.metadata.ViewText;
 import io.arrowraft.sql.plan.ParameterSlot;
-import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.syntax.Query;
 import io.arrowraft.sql.text.Dialect;
@@ -50,12 +50,18 @@ import org.apache.spark.sql.types.TimestampType;
  * <p>The Spark SQL for MySQL's text is the same text if that has the same plan in Spark's dialect.
  * Otherwise its select list, {@code WHERE} and, if needed, {@code GROUP BY} are replaced with the
  * SQL of their resolved expressions, so that {@code length(s)} becomes {@code octet_length(s)}. If
- * the plans still differ, it is a query that fails.
+ * the plans still differ, it is a query that fails. Both plans apply MySQL's collations and have
+ * the stored types, so a Spark application also needs the {@link ViewConditions}.
  *
  * @param plan the query in the session's dialect
  * @param sparkNames the names that Spark gives to the same columns
  */
-record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String> sparkNames) {
+record ViewQuery(
+    String sql,
+    Optional<String> mysql,
+    QueryPlan plan,
+    List<String> sparkNames,
+    ViewConditions conditions) {
   /** The functions that the planner provides in both dialects, but that Spark does not have. */
   private static final Set<String> SERVER_FUNCTIONS =
       Set.of("DATABASE", "SCHEMA", "SYSTEM_USER", "CONNECTION_ID", "LAST_INSERT_ID");
@@ -91,7 +97,13 @@ record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String
             "A view cannot use %s, which Spark does not have.", serverOnly.get());
       }
       new LimitedParser().parseQuery(written.source());
-      return new ViewQuery(written.source(), Optional.empty(), plan, names(plan));
+      SparkSqlViews.mark(plan.resolved());
+      return new ViewQuery(
+          written.source(),
+          Optional.empty(),
+          plan,
+          names(plan),
+          ViewInputs.conditionsOf(schemas, plan.resolved()));
     }
     // The text of an expression names a derived table's column, so expand the standard form's
     // stars.
@@ -112,7 +124,11 @@ record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String
         .orElseGet(
             () ->
                 new ViewQuery(
-                    ViewText.failing(numbered), Optional.of(query.source()), plan, numbered));
+                    ViewText.failing(numbered),
+                    Optional.of(query.source()),
+                    plan,
+                    numbered,
+                    new ViewConditions(Optional.empty(), List.of())));
   }
 
   private static Optional<ViewQuery> equivalent(
@@ -121,14 +137,16 @@ record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String
       String sql = candidate.get();
       new LimitedParser().parseQuery(sql);
       QueryPlan spark = schemas.planAsWritten(SqlText.parse(sql, Dialect.SPARK));
-      return Optional.of(new ViewQuery(sql, Optional.of(query.source()), plan, names(spark)))
-          .filter(
-              same ->
-                  spark
-                      .optimized()
-                      .sameResult(
-                          PlanTrees.transformExpressions(
-                              plan.optimized(), CollationCalls::withSparkCase)));
+      if (!spark.optimized().sameResult(plan.optimized())) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new ViewQuery(
+              sql,
+              Optional.of(query.source()),
+              plan,
+              names(spark),
+              ViewInputs.conditionsOf(schemas, spark.resolved())));
     } catch (Exception rejected) { // Catalyst's exceptions are checked, but not declared.
       if (rejected instanceof ArrowraftException failure) {
         throw failure;
@@ -165,7 +183,7 @@ record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String
   }
 
   /** Returns the tables and views that a plan reads, as {@code database.name}. */
-  private static List<String> relations(LogicalPlan plan) {
+  static List<String> relations(LogicalPlan plan) {
     return Stream.concat(Trees.list(plan.subqueriesAll()).stream(), Stream.of(plan))
         .flatMap(part -> Trees.nodes(part, SubqueryAlias.class).stream())
         .filter(relation -> relation.identifier().qualifier().nonEmpty())
@@ -291,6 +309,6 @@ record ViewQuery(String sql, Optional<String> mysql, QueryPlan plan, List<String
     }
     return node instanceof ParameterSlot && node.dataType() instanceof TimestampType
         ? new CurrentTimestamp()
-        : CollationCalls.withSparkCase(node);
+        : node;
   }
 }

@@ -2,6 +2,7 @@ package io.arrowraft.sql.ddl;
 
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.catalog.view.ViewDefinition;
+import io.arrowraft.spark.shared.ddl.ViewConditions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.metadata.ViewText;
@@ -188,6 +189,7 @@ final class ViewStatements {
     settings.put(SQLConf.ANSI_ENABLED().key(), "true");
     // A Spark application that reads the view must not substitute its own environment.
     settings.put(SQLConf.VARIABLE_SUBSTITUTE_ENABLED().key(), "false");
+    settings.put(ViewConditions.SETTING, translated.conditions().encode());
     translated.mysql().ifPresent(sql -> settings.put(ViewText.MYSQL, sql));
     return new ViewDefinition(
         translated.sql(),

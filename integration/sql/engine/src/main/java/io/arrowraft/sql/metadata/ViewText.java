@@ -1,9 +1,9 @@
 package io.arrowraft.sql.metadata;
 
 import io.arrowraft.catalog.view.ViewDefinition;
+import io.arrowraft.spark.shared.ddl.FailingQuery;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructType;
 
@@ -17,7 +17,7 @@ public final class ViewText {
   public static final String MYSQL = "arrowraft.mysql.query";
 
   private static final String FAILURE =
-      "raise_error('The view has no equivalent in Spark SQL. Read it in the MySQL dialect.')";
+      "The view has no equivalent in Spark SQL. Read it in the MySQL dialect.";
 
   private ViewText() {}
 
@@ -34,13 +34,11 @@ public final class ViewText {
    * Returns the Spark SQL of a view that has no equivalent. It fails whichever columns are read.
    */
   public static String failing(List<String> columns) {
-    return columns.stream()
-        .map(name -> FAILURE + " AS " + SqlQuoting.identifier(name))
-        .collect(Collectors.joining(", ", "SELECT ", " WHERE " + FAILURE + " IS NULL"));
+    return FailingQuery.of(FAILURE, columns);
   }
 
   /** Returns whether the query of a view is the result of {@link #failing}. */
   public static boolean isMysqlOnly(ViewDefinition view) {
-    return view.query().startsWith("SELECT " + FAILURE);
+    return view.query().equals(failing(view.queryColumns()));
   }
 }

@@ -13,8 +13,11 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.NativeTypes;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.ViewConditions;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
+import io.arrowraft.sql.collation.CollationRule;
+import io.arrowraft.sql.collation.SparkSqlViews;
 import io.arrowraft.sql.dialect.CharComparisons;
 import io.arrowraft.sql.dialect.DialectRules;
 import io.arrowraft.sql.error.SqlError;
@@ -266,13 +269,35 @@ final class QueryAnalysis {
         new QueryAnalysis(query, own, relations, parameters, context, viewDepth + 1);
     SQLConf settings = SQLConf.get().clone();
     view.settings().forEach(settings::setConfString);
-    return SQLConf.withExistingConf(
-        settings,
-        () -> viewColumns(name, view, inner.analyze(inner.parser(query.tokens()).query())));
+    LogicalPlan rows =
+        SQLConf.withExistingConf(
+            settings,
+            () -> viewColumns(name, view, inner.analyze(inner.parser(query.tokens()).query())));
+    if (ViewText.mysql(view).isEmpty()) {
+      SparkSqlViews.mark(rows);
+    } else if (CollationRule.unknownToSpark(rows).isPresent()) {
+      SparkSqlViews.exempt(rows);
+    }
+    return rows;
+  }
+
+  /**
+   * Rejects a view of a Spark application whose result depends on how Spark shows MySQL's types.
+   */
+  private static void requireSameAsInSpark(
+      TableName name, ViewDefinition view, MappedColumnUses uses) {
+    if (ViewConditions.of(view).isEmpty() && !uses.unsafe().isEmpty()) {
+      MappedColumnUses.Source source = uses.unsafe().iterator().next();
+      throw SqlError.UNSUPPORTED.exception(
+          "View %s was created in Spark, and computes with column '%s' of %s, for which Spark sees other values. Read it in Spark, or re-create it through the SQL server.",
+          name, source.column().name(), source.table());
+    }
   }
 
   /** Selects, names and converts the columns that the view had when it was created. */
   private static LogicalPlan viewColumns(TableName name, ViewDefinition view, LogicalPlan query) {
+    MappedColumnUses uses = new MappedColumnUses(query);
+    requireSameAsInSpark(name, view, uses);
     String mode = view.schemaMode().orElse("");
     if (view.queryColumns().isEmpty() || mode.equals("EVOLUTION")) {
       return new Project(seq(new ArrayList<>(list(query.output()))), query);
@@ -291,6 +316,8 @@ final class QueryAnalysis {
       boolean keepsType =
           column != null
               && (mode.equals("TYPE EVOLUTION")
+                  // Spark has recorded the type to which it maps the column.
+                  || uses.sourceOf(column).isPresent()
                   // Spark has recorded a collation that the server applies itself.
                   || (CollationCalls.isBinaryString(column.dataType())
                       && CollationCalls.ofSparkType(type).isPresent())

@@ -10,6 +10,7 @@ import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.sql.text.Dialect;
 import java.util.List;
 import org.apache.spark.sql.SparkSession;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,13 +119,7 @@ class ViewsIT {
   void sparkAndTheServerReadEachOthersViews() {
     sql.run(
         "CREATE VIEW v AS SELECT length(s), id * id AS square, now() - INTERVAL 1 DAY > '2020-01-01' AS late FROM t WHERE active = 1");
-    // This starts the server's Spark application.
-    assertThat(sql.rows("ANALYZE TABLE t"))
-        .containsExactly(sql.namespace() + ".t|analyze|status|OK");
-    SparkSession spark = SparkSession.getDefaultSession().get().newSession();
-    spark.conf().set("spark.sql.catalog.other", TikvCatalog.class.getName());
-    spark.conf().set("spark.sql.catalog.other.pd.addresses", SqlFixture.cluster().pdAddress());
-    spark.sql("USE other." + sql.namespace());
+    SparkSession spark = application();
 
     spark.sql("CREATE VIEW w AS SELECT length(s) AS n FROM t WHERE active");
 
@@ -133,6 +128,145 @@ class ViewsIT {
     sql.run("CREATE VIEW own AS SELECT json_quote(s) AS q FROM t");
     assertThatThrownBy(() -> spark.sql("SELECT count(*) FROM own").first())
         .hasMessageContaining("no equivalent in Spark SQL");
+    assertThat(sql.rows("ANALYZE TABLE t"))
+        .containsExactly(sql.namespace() + ".t|analyze|status|OK");
     assertThat(sql.rows("CALL system.statistics('t')")).isNotEmpty();
+  }
+
+  private SparkSession application() {
+    // This starts the server's Spark application.
+    sql.run("SET arrowraft_route = 'spark'");
+    assertThat(sql.rows("SELECT count(*) FROM t")).containsExactly("2");
+    sql.run("SET arrowraft_route = 'auto'");
+    SparkSession spark = SparkSession.getDefaultSession().get().newSession();
+    spark.conf().set("spark.sql.catalog.other", TikvCatalog.class.getName());
+    spark.conf().set("spark.sql.catalog.other.pd.addresses", SqlFixture.cluster().pdAddress());
+    spark.conf().set("spark.sql.session.timeZone", "America/New_York");
+    spark.sql("USE other." + sql.namespace());
+    return spark;
+  }
+
+  private static List<String> rows(SparkSession spark, String query) {
+    return spark.sql(query).collectAsList().stream()
+        .map(row -> row.mkString("|").replace("null", "NULL"))
+        .toList();
+  }
+
+  private void createOrders() {
+    sql.run(
+        "SET sql_mode = ''",
+        "CREATE TABLE o (id INT PRIMARY KEY, s VARCHAR(9), paid BOOL, d DATE NOT NULL, placed DATETIME, j JSON, y YEAR, total DECIMAL(9, 2))",
+        """
+        INSERT INTO o VALUES (1, 'paid', 1, '2024-01-01', '2024-01-01 01:00', '[1]', 2024, 1),
+          (2, 'PAID', 5, '0000-00-00', '0000-00-00', '"a"', 0, 2.5),
+          (3, 'ß', 0, '2023-12-31', '2023-12-31 23:00', NULL, NULL, 10)""");
+  }
+
+  @Test
+  void sparkReturnsTheRowsOfAMysqlViewOrRejectsIt() {
+    createOrders();
+    SparkSession spark = application();
+    SoftAssertions views = new SoftAssertions();
+    for (String query :
+        List.of(
+            "SELECT o.s, t.s AS other FROM o JOIN t ON o.id = t.id WHERE o.s IS NOT NULL",
+            "SELECT count(s), sum(total) FROM o GROUP BY d",
+            "SELECT id FROM o WHERE d >= '2024-01-01' AND d < '2025-01-01'",
+            "SELECT id FROM o WHERE placed >= '2024-01-01'",
+            "SELECT id FROM o ORDER BY d LIMIT 2")) {
+      sql.run("CREATE OR REPLACE VIEW v AS " + query);
+      views
+          .assertThatCode(
+              () ->
+                  assertThat(rows(spark, "SELECT * FROM v"))
+                      .containsExactlyInAnyOrderElementsOf(sql.rows(query)))
+          .as(query)
+          .doesNotThrowAnyException();
+    }
+    for (String query :
+        List.of(
+            "SELECT id FROM o WHERE s = 'paid'",
+            "SELECT id FROM o WHERE s LIKE 'p%'",
+            "SELECT DISTINCT s FROM o",
+            "SELECT min(s) FROM o",
+            "SELECT count(*) FROM o GROUP BY s",
+            "SELECT s FROM o UNION SELECT s FROM t",
+            "SELECT id FROM t WHERE EXISTS (SELECT 1 FROM o WHERE o.s > t.s)",
+            "SELECT rank() OVER (ORDER BY s) FROM o",
+            "SELECT upper(s) FROM o",
+            "SELECT id FROM o WHERE paid = 1",
+            "SELECT count(*) FROM o GROUP BY paid",
+            "SELECT id FROM o WHERE d < '2024-01-01'",
+            "SELECT id FROM o WHERE NOT d > '2024-01-01'",
+            "SELECT count(placed), count(y) FROM o",
+            "WITH c AS (SELECT d AS e FROM o) SELECT count(e) FROM c",
+            "SELECT total / 3, id / 3, id / 0 FROM o",
+            "SELECT avg(total), avg(id) FROM o",
+            "SELECT total * total, s + 1 FROM o")) {
+      sql.run("CREATE OR REPLACE VIEW v AS " + query);
+      views
+          .assertThat(query)
+          .satisfiesAnyOf(
+              rejected ->
+                  assertThatThrownBy(() -> rows(spark, "SELECT * FROM v"))
+                      .hasMessageFindingMatch("Cannot read view|no equivalent in Spark SQL"),
+              same ->
+                  assertThat(rows(spark, "SELECT * FROM v"))
+                      .containsExactlyInAnyOrderElementsOf(sql.rows(query)));
+    }
+    views.assertAll();
+  }
+
+  @Test
+  void sparkChecksAViewAgainstTheCurrentTablesAndMapping() {
+    createOrders();
+    sql.run(
+        "CREATE VIEW whole AS SELECT * FROM o",
+        "CREATE VIEW flagged AS SELECT id FROM whole WHERE paid = 1",
+        "CREATE TABLE b (s VARCHAR(5) COLLATE utf8mb4_0900_bin)",
+        "INSERT INTO b VALUES ('a'), ('A')",
+        "CREATE VIEW exact AS SELECT s FROM b WHERE s = 'a'");
+    SparkSession spark = application();
+    assertThat(rows(spark, "SELECT * FROM whole"))
+        .containsExactlyInAnyOrderElementsOf(rows(spark, "SELECT * FROM o"));
+    assertThatThrownBy(() -> rows(spark, "SELECT count(*) FROM flagged"))
+        .hasMessageContainingAll("column paid", "mysql.native-types");
+    spark.sql("ALTER VIEW flagged SET TBLPROPERTIES ('team' = 'a')");
+    spark.conf().set("spark.datasource.tikv.mysql.native-types", "all");
+    assertThat(rows(spark, "SELECT * FROM flagged")).containsExactly("1");
+
+    assertThat(rows(spark, "SELECT * FROM exact")).containsExactly("a");
+    sql.run(
+        "ALTER TABLE b CONVERT TO CHARACTER SET utf8mb4",
+        "ALTER VIEW whole AS SELECT id, s AS paid FROM o");
+    for (String view : List.of("exact", "flagged")) {
+      assertThatThrownBy(() -> rows(spark, "SELECT * FROM " + view))
+          .hasMessageContaining("has changed since the view was created");
+    }
+    spark.sql("ALTER VIEW exact AS SELECT 'new' AS s");
+    assertThat(sql.rows("SELECT * FROM exact")).containsExactly("new");
+  }
+
+  @Test
+  void theServerReturnsTheRowsOfASparkViewOrRejectsIt() {
+    createOrders();
+    sql.run("CREATE VIEW whole AS SELECT * FROM o");
+    SparkSession spark = application();
+    for (String query :
+        List.of(
+            "SELECT id FROM whole WHERE s = 'paid'",
+            "SELECT count(*) AS n FROM o GROUP BY if(id = 1, 'a', 'A')",
+            "SELECT s FROM o EXCEPT SELECT 'paid'",
+            "SELECT id FROM o WHERE s = (SELECT min(s) FROM o)")) {
+      spark.sql("CREATE OR REPLACE VIEW v AS " + query);
+      assertThat(sql.rows("SELECT * FROM v"))
+          .as(query)
+          .containsExactlyInAnyOrderElementsOf(rows(spark, query));
+    }
+    spark.sql("CREATE OR REPLACE VIEW v AS SELECT * FROM o");
+    assertThat(sql.rows("SELECT * FROM v"))
+        .containsExactlyInAnyOrderElementsOf(sql.rows("SELECT * FROM o"));
+    spark.sql("CREATE OR REPLACE VIEW v AS SELECT id FROM o WHERE d IS NULL");
+    sql.fails(SqlError.UNSUPPORTED, "SELECT * FROM v");
   }
 }

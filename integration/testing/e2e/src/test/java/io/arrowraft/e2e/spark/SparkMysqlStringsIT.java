@@ -59,6 +59,11 @@ class SparkMysqlStringsIT extends ConcurrentCasesTestBase {
     sql("ANALYZE TABLE $t_q COMPUTE STATISTICS FOR ALL COLUMNS");
     assertThat(texts("CALL c.system.statistics('" + name + "_q')"))
         .anyMatch(row -> row.contains("Éa") || row.contains("SS "));
+    String join =
+        "SELECT sum(a.n) FROM @ a JOIN @ b ON a.k = b.v WHERE b.k <> 'SS'"
+            .replace("@", "(SELECT * FROM $t_q WITH ('pushdown.joins.rows.min' = 0))");
+    assertThat(texts("EXPLAIN " + join).get(0)).contains("PushedJoin");
+    assertRows(join, "3");
     sql(rows).toDF("k", "v", "n").createOrReplaceTempView("plain");
 
     for (String query :
