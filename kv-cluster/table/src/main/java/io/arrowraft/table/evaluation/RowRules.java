@@ -105,7 +105,12 @@ public final class RowRules {
    * @throws ValueException if the evaluation fails
    */
   public Object evaluate(int position, Object[] row, WriteContext context) {
-    return evaluate(formulas[position], row, context);
+    if (context == null) {
+      return evaluate(formulas[position], row, null);
+    }
+    Instant now = truncatedFor(columns.get(position), context.now());
+    return evaluate(
+        formulas[position], row, new WriteContext(now, context.uuids(), context.zone()));
   }
 
   /**
