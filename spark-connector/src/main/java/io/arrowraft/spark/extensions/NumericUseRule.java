@@ -5,6 +5,7 @@ import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Between;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
@@ -13,6 +14,9 @@ import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Average;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Sum;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.Deduplicate;
+import org.apache.spark.sql.catalyst.plans.logical.DeduplicateWithinWatermark;
+import org.apache.spark.sql.catalyst.plans.logical.Distinct;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.rules.Rule;
@@ -38,6 +42,9 @@ public final class NumericUseRule extends Rule<LogicalPlan> {
   }
 
   private static Expression withNumbers(Expression use, LogicalPlan operator) {
+    if (use instanceof Between range && !use.resolved()) {
+      return withNumericInput(range, operator);
+    }
     if (!acceptsNumbers(use) || !use.childrenResolved() || use.checkInputDataTypes().isSuccess()) {
       return use;
     }
@@ -47,9 +54,32 @@ public final class NumericUseRule extends Rule<LogicalPlan> {
                 operand instanceof Attribute column
                     ? storedValue(column, operator).orElse(operand)
                     : operand);
-    return numeric.children().forall(operand -> operand.dataType() instanceof NumericType)
-        ? numeric
-        : use;
+    return numeric.children().forall(NumericUseRule::isNumber) ? numeric : use;
+  }
+
+  /** The comparisons of a BETWEEN refer to its input only indirectly. */
+  private static Expression withNumericInput(Between range, LogicalPlan operator) {
+    if (!(range.input() instanceof Attribute column)
+        || !isNumber(range.lower())
+        || !isNumber(range.upper())) {
+      return range;
+    }
+    return storedValue(column, operator)
+        .filter(NumericUseRule::isNumber)
+        .map(stored -> new Between(stored, range.lower(), range.upper()))
+        .orElse(range);
+  }
+
+  private static boolean isNumber(Expression value) {
+    return value.resolved() && value.dataType() instanceof NumericType;
+  }
+
+  /** After {@code select("active").distinct()}, one row stands for the stored numbers 1 and 5. */
+  private static boolean deduplicates(LogicalPlan node, Attribute column) {
+    if (node instanceof Deduplicate || node instanceof DeduplicateWithinWatermark) {
+      return node.references().contains(column);
+    }
+    return node instanceof Distinct && node.outputSet().contains(column);
   }
 
   private static boolean acceptsNumbers(Expression use) {
@@ -62,6 +92,9 @@ public final class NumericUseRule extends Rule<LogicalPlan> {
   }
 
   private static Optional<Expression> storedValue(Attribute column, LogicalPlan operator) {
+    if (!column.resolved() || operator.exists(node -> deduplicates(node, column))) {
+      return Optional.empty();
+    }
     return Trees.nodes(operator, DataSourceV2Relation.class).stream()
         .filter(relation -> relation.outputSet().contains(column))
         .flatMap(relation -> nativeColumn(relation, column.name()).stream())
