@@ -28,6 +28,7 @@ import io.arrowraft.spark.extensions.write.MergeStarRules;
 import io.arrowraft.spark.extensions.write.PlanTargetRule;
 import io.arrowraft.spark.extensions.write.RestoreTargetRule;
 import io.arrowraft.spark.extensions.write.RowCounts;
+import io.arrowraft.spark.extensions.write.VariantAsJsonRule;
 import io.arrowraft.spark.version.SupportedSpark;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
@@ -69,6 +70,7 @@ public final class TikvSessionExtensions
     extensions.injectPostHocResolutionRule(session -> new RestoreTargetRule());
     extensions.injectPostHocResolutionRule(session -> new MetadataColumnRules.Supply());
     extensions.injectPostHocResolutionRule(session -> new AssignedColumnsRule());
+    extensions.injectPostHocResolutionRule(session -> new VariantAsJsonRule());
     extensions.injectPostHocResolutionRule(session -> new GroupFilterRule());
     extensions.injectPostHocResolutionRule(session -> new MergeValuesRule());
     extensions.injectPostHocResolutionRule(session -> new RowCounts.Request());

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.shared.types.JsonAssignment;
 import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
@@ -63,11 +64,13 @@ record StreamColumns(List<Expression> values) implements Serializable {
             table, "the stream has column " + column.name() + " twice. Drop one of them.");
       }
       values[position] =
-          new StoreAssignment(why -> schemaMismatch(table, why))
-              .convert(
-                  column.name(),
-                  new BoundReference(i, field.dataType(), true),
-                  mapping.field(column).dataType());
+          JsonAssignment.of(
+              column,
+              new StoreAssignment(why -> schemaMismatch(table, why))
+                  .convert(
+                      column.name(),
+                      new BoundReference(i, field.dataType(), true),
+                      mapping.field(column).dataType()));
     }
     for (int position = 0; position < values.length; position++) {
       if (values[position] == null) {

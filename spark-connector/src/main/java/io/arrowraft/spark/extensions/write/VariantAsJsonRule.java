@@ -1,0 +1,62 @@
+package io.arrowraft.spark.extensions.write;
+
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.types.JsonAssignment;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.MergeRows;
+import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
+import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
+import org.apache.spark.sql.catalyst.rules.Rule;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+
+/** Applies {@link JsonAssignment} to the casts that Spark adds to a write. */
+public final class VariantAsJsonRule extends Rule<LogicalPlan> {
+  @Override
+  public LogicalPlan apply(LogicalPlan plan) {
+    return plan.resolveOperators(Trees.everywhere(VariantAsJsonRule::rewrite));
+  }
+
+  private static LogicalPlan rewrite(LogicalPlan node) {
+    if (!(node instanceof V2WriteCommand write) || !write.query().resolved()) {
+      return node;
+    }
+    Object target = write instanceof RowLevelWrite rows ? rows.originalTable() : write.table();
+    if (!(target instanceof DataSourceV2Relation relation)
+        || !(relation.table() instanceof TikvTable table)) {
+      return node;
+    }
+    return node.mapChildren(
+        query -> query.mapExpressions(output -> rewriteOutput(table.tableSchema(), query, output)));
+  }
+
+  /** Rewrites a column of a projection, or all columns of a clause of {@code MERGE}. */
+  private static Expression rewriteOutput(TableSchema table, LogicalPlan query, Expression output) {
+    if (output instanceof MergeRows.Keep clause) {
+      String[] names = query.schema().fieldNames();
+      List<Expression> values = Trees.list(clause.output());
+      List<Expression> row =
+          IntStream.range(0, values.size())
+              .mapToObj(index -> assigned(table, names[index], values.get(index)))
+              .toList();
+      return Trees.copy(output, Map.of("output", old -> Trees.seq(row)));
+    }
+    return output instanceof Alias column ? assigned(table, column.name(), output) : output;
+  }
+
+  private static Expression assigned(TableSchema table, String name, Expression value) {
+    return value.transformUp(
+        Trees.everywhere(
+            part ->
+                part.getTagValue(Cast.BY_TABLE_INSERTION()).isDefined()
+                    ? table.column(name).map(column -> JsonAssignment.of(column, part)).orElse(part)
+                    : part));
+  }
+}
