@@ -161,3 +161,93 @@ def test_filters_and_aggregates_are_pushed_down_on_the_stored_columns(spark, mys
     assert "(moment >= TIMESTAMP_NTZ '2025-01-01T00:00:00Z')" in plan
     assert "(flag = 0)" in plan
     assert "pushed aggregates=[COUNT(*)] group by" in plan
+
+
+def test_numeric_use_includes_between(spark, mysql):
+    create(mysql)
+
+    assert rows(spark.sql("SELECT id FROM converted.t WHERE vintage BETWEEN 2000 AND 2010")) == [(2,)]
+    assert rows(spark.sql("SELECT id FROM converted.t WHERE flag NOT BETWEEN -1 AND 1")) == [(1,)]
+
+
+def test_numeric_use_is_rejected_once_different_numbers_have_become_one_row(spark, mysql):
+    create(mysql)
+    table = spark.table("converted.t")
+
+    for flags in [table.select("flag").distinct(), spark.sql("SELECT DISTINCT flag FROM converted.t")]:
+        with pytest.raises(Exception, match="DATATYPE_MISMATCH"):
+            flags.where("flag = -1").collect()
+    assert table.dropDuplicates(["id"]).where("flag = -1").count() == 1
+
+
+def test_copy_has_null_for_a_zero_default(spark, mysql):
+    create(mysql)
+
+    spark.table("converted.t").write.saveAsTable("converted.copy")
+    spark.sql("INSERT INTO converted.copy (id) VALUES (4)")
+    spark.sql("SELECT 4 id").writeTo("converted.t").append()
+    spark.sql("UPDATE converted.t SET moment = DEFAULT WHERE id = 2")
+
+    assert mysql("SELECT id FROM copy WHERE moment IS NULL ORDER BY id") == [("1",), ("4",)]
+    assert mysql("SELECT id FROM t WHERE year(moment) = 0 ORDER BY id") == [("1",), ("2",), ("4",)]
+
+
+def test_create_table_like_keeps_expressions_on_converted_columns(spark, mysql):
+    if spark.version.startswith("4.1."):
+        pytest.skip("CREATE TABLE LIKE requires Spark 4.2.")
+    mysql(f"CREATE TABLE t ({COLUMNS}, five BOOL AS (flag = 5) STORED, age INT AS (2030 - vintage) STORED)")
+
+    spark.sql("CREATE TABLE converted.copy LIKE converted.t")
+
+    mysql("INSERT INTO copy (id, flag, vintage) VALUES (1, 5, 2006)")
+    assert mysql("SELECT five, age FROM copy") == [("1", "24")]
+    assert mysql("SHOW COLUMNS FROM copy") == mysql("SHOW COLUMNS FROM t")
+
+
+def test_clock_default_has_the_precision_of_its_column(spark, mysql):
+    mysql("CREATE TABLE t (id INT, moment DATETIME DEFAULT now(), stamp TIMESTAMP(1) DEFAULT now(1))")
+
+    spark.sql("INSERT INTO converted.t (id) VALUES (1)")
+
+    assert mysql("SELECT microsecond(moment), microsecond(stamp) % 100000 FROM t") == [("0", "0")]
+
+
+def test_cache_does_not_hide_a_write_with_other_native_types(spark, mysql):
+    create(mysql)
+    exact = spark.read.format("tikv").option("mysql.native-types", "all")
+
+    assert spark.table("converted.t").cache().count() == 3
+    spark.range(4, 5).write.format("tikv").option("mysql.native-types", "all").mode("append").save("converted.t")
+    assert spark.table("converted.t").count() == 4
+
+    for change, remaining in [
+        (lambda: spark.sql("DELETE FROM converted.t WHERE id = 1"), 3),
+        (lambda: (mysql("DELETE FROM t WHERE id = 4"), spark.sql("REFRESH TABLE converted.t")), 2),
+        (lambda: spark.table("converted.t").limit(1).write.mode("overwrite").saveAsTable("converted.t"), 1),
+    ]:
+        exact.load("converted.t").cache().count()
+        change()
+        assert exact.load("converted.t").count() == remaining
+
+
+def test_variant_is_written_to_a_json_column_as_the_same_document(spark, mysql, tmp_path):
+    mysql("CREATE TABLE t (id INT PRIMARY KEY, doc JSON)")
+    documents = ['"1"', "null", '{"a": [1]}', None]
+    source = spark.createDataFrame(list(enumerate(documents)), "id INT, text STRING")
+    source.selectExpr("id", "parse_json(text) doc").write.parquet(str(tmp_path / "rows"))
+    variants = spark.read.parquet(str(tmp_path / "rows"))
+    stream = spark.readStream.schema(variants.schema).parquet(str(tmp_path / "rows"))
+    sink = stream.writeStream.trigger(availableNow=True)
+    merge = "MERGE INTO converted.t USING {s} s ON t.id = s.id"
+
+    for write in [
+        lambda: variants.writeTo("converted.t").append(),
+        lambda: variants.writeTo("converted.t").options(upsert=True).append(),
+        lambda: spark.sql(f"{merge} WHEN NOT MATCHED THEN INSERT *", s=variants),
+        lambda: spark.sql(f"{merge} WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT *", s=variants),
+        lambda: sink.toTable("converted.t", checkpointLocation=str(tmp_path / "log")).awaitTermination(),
+    ]:
+        mysql("DELETE FROM t")
+        write()
+        spark.sql("UPDATE converted.t SET doc = parse_json(doc)")
+        assert [doc for (doc,) in mysql("SELECT doc FROM t ORDER BY id")] == documents

@@ -47,9 +47,6 @@ public final class TikvSource
 
   private static final String CATALOG_PREFIX = "spark.sql.catalog.";
 
-  /** Marks the name of a catalog that {@link #withNativeTypes} has derived from another. */
-  private static final String NATIVE_TYPES_INFIX = "__native_";
-
   /** Not a class literal, which would load the class before {@link SupportedSpark} has run. */
   private static final String CATALOG_CLASS = "io.arrowraft.spark.TikvCatalog";
 
@@ -113,7 +110,7 @@ public final class TikvSource
     if (NativeTypes.ofCatalog(catalogOptions).equals(types)) {
       return catalog;
     }
-    String name = catalog + NATIVE_TYPES_INFIX + types.toString().replaceAll("\\W", "_");
+    String name = catalog + NativeTypes.CATALOG_INFIX + types.toString().replaceAll("\\W", "_");
     register(
         session, name, session.conf().get(CATALOG_PREFIX + catalog), types.fixedIn(catalogOptions));
     return name;
@@ -156,7 +153,7 @@ public final class TikvSource
     settings.forEach(
         (key, value) -> {
           if (key.startsWith(CATALOG_PREFIX)
-              && !key.contains(NATIVE_TYPES_INFIX)
+              && !key.contains(NativeTypes.CATALOG_INFIX)
               && (value.equals(CATALOG_CLASS)
                   || value.equals(TikvTableCatalog.class.getName())
                   || value.equals(ConnectorCatalog.TRANSACTIONAL))) {

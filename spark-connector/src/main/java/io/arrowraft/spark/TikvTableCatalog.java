@@ -13,11 +13,11 @@ import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.extensions.FinalRules;
+import io.arrowraft.spark.extensions.cache.Uncache;
 import io.arrowraft.spark.options.ClusterLocation;
 import io.arrowraft.spark.options.TikvReadOptions;
 import io.arrowraft.spark.shared.ddl.AlterTableTranslator;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
-import io.arrowraft.spark.shared.ddl.InheritedKeys;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
@@ -244,13 +243,11 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
   @Override
   public Table createTableLike(Identifier identifier, TableInfo info, Table source)
       throws TableAlreadyExistsException {
-    Map<String, String> properties =
-        new TreeMap<>(source instanceof TikvTable ? source.properties() : Map.of());
-    properties.putAll(info.properties());
-    TableDefinition copy = definition(identifier, info, properties);
     return create(
         identifier,
-        source instanceof TikvTable own ? InheritedKeys.addToCopy(copy, own.tableSchema()) : copy);
+        source instanceof TikvTable own
+            ? CreateTableTranslator.copyOf(own.tableSchema(), names().newName(identifier), info)
+            : definition(identifier, info, info.properties()));
   }
 
   private TableDefinition definition(
@@ -287,12 +284,14 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
 
   @Override
   public StagedTable stageReplace(Identifier identifier, TableInfo info) {
+    invalidateTable(identifier);
     return new StagedTikvTable(
         cluster, options, names().replacedName(identifier), info, StagedTikvTable.Mode.REPLACE);
   }
 
   @Override
   public StagedTable stageCreateOrReplace(Identifier identifier, TableInfo info) {
+    invalidateTable(identifier);
     if (isView(identifier)) {
       throw TikvException.of(
           TikvException.Code.INVALID_REQUEST,
@@ -317,7 +316,13 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
   }
 
   @Override
+  public void invalidateTable(Identifier identifier) {
+    Uncache.withOtherNativeTypes(name, identifier);
+  }
+
+  @Override
   public boolean dropTable(Identifier identifier) {
+    invalidateTable(identifier);
     return names()
         .find(identifier, table -> Optional.of(table).filter(cluster::dropTable))
         .isPresent();

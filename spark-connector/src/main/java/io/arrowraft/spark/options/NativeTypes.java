@@ -20,6 +20,9 @@ public record NativeTypes(Set<Type> types) implements Serializable {
   public static final NativeTypes NONE = new NativeTypes(Set.of());
   public static final NativeTypes ALL = new NativeTypes(EnumSet.allOf(Type.class));
 
+  /** Marks the name of a catalog that differs from another only in its native types. */
+  public static final String CATALOG_INFIX = "__native_";
+
   /** The words of {@link ConnectorOption#NATIVE_TYPES}. */
   public enum Type {
     TINYINT,

@@ -40,24 +40,39 @@ public final class RecacheStrategy extends SparkStrategy {
 
   @Override
   public Seq<SparkPlan> apply(LogicalPlan plan) {
-    if (!modifiesConnectorTable(plan)) {
+    Object target = targetOf(plan);
+    if (!isConnectorTable(target)) {
       return Trees.seq(List.of());
     }
     return Trees.seq(
         Trees.list(new DataSourceV2Strategy(SparkSession.active()).apply(plan)).stream()
             .map(
                 command ->
-                    Trees.copy(command, Map.of("refreshCache", RecacheStrategy::ignoringFailures)))
+                    Trees.copy(
+                        command,
+                        Map.of("refreshCache", refresh -> ignoringFailures(refresh, target))))
             .toList());
   }
 
-  private boolean modifiesConnectorTable(LogicalPlan plan) {
+  /** Returns the table that a statement modifies, or null if there is none. */
+  private static Object targetOf(LogicalPlan plan) {
     if (plan instanceof V2WriteCommand write) {
-      return isConnectorTable(
-          write instanceof RowLevelWrite rows ? rows.originalTable() : write.table());
+      return write instanceof RowLevelWrite rows ? rows.originalTable() : write.table();
     }
-    return (plan instanceof TruncateTable truncate && isConnectorTable(truncate.table()))
-        || (plan instanceof AlterTableCommand alter && isConnectorTable(alter.table()));
+    if (plan instanceof TruncateTable truncate) {
+      return truncate.table();
+    }
+    return plan instanceof AlterTableCommand alter ? alter.table() : null;
+  }
+
+  private static void uncacheOtherNativeTypes(Object target) {
+    if (target instanceof ResolvedTable table) {
+      Uncache.withOtherNativeTypes(table.catalog().name(), table.identifier());
+    } else if (target instanceof DataSourceV2Relation relation
+        && relation.catalog().isDefined()
+        && relation.identifier().isDefined()) {
+      Uncache.withOtherNativeTypes(relation.catalog().get().name(), relation.identifier().get());
+    }
   }
 
   private boolean isConnectorTable(Object target) {
@@ -66,8 +81,9 @@ public final class RecacheStrategy extends SparkStrategy {
         || (target instanceof ResolvedTable resolved && connectorTables.test(resolved.table()));
   }
 
-  private static Function0<BoxedUnit> ignoringFailures(Object refreshCache) {
+  private static Function0<BoxedUnit> ignoringFailures(Object refreshCache, Object target) {
     return () -> {
+      Recache.refreshOrDrop(() -> uncacheOtherNativeTypes(target));
       Recache.refreshOrDrop(((Function0<?>) refreshCache)::apply);
       return BoxedUnit.UNIT;
     };

@@ -69,13 +69,7 @@ public final class ColumnDefaults {
         GeneratedValues.placeholder(table, column)
             .map(value -> mapping.omittedValue(column, value));
     if (placeholder.isEmpty()) {
-      return column
-          .defaultValue()
-          .map(value -> mapping.omittedValue(column, value))
-          .map(
-              value ->
-                  new ColumnDefaultValue(
-                      CatalystValues.sql(value), new LiteralValue<>(value.value(), type)));
+      return column.defaultValue().map(value -> constantDefault(mapping, column, value));
     }
     // Spark displays the SQL text, but evaluates the expression. Files that are written from the
     // table
@@ -89,6 +83,19 @@ public final class ColumnDefaults {
             sql,
             new LiteralValue<>(placeholder.get().value(), type),
             new LiteralValue<>(null, type)));
+  }
+
+  /** Spark writes a zero date for an omitted column, but a copy of the column has NULL instead. */
+  private static ColumnDefaultValue constantDefault(
+      TableMapping mapping, io.arrowraft.table.Column column, Object stored) {
+    Literal written = mapping.omittedValue(column, stored);
+    DataType type = mapping.field(column).dataType();
+    LiteralValue<Object> value = new LiteralValue<>(written.value(), type);
+    boolean isZeroDate =
+        mapping.mapped(column).filter(mapped -> mapped.toSpark(stored) == null).isPresent();
+    return isZeroDate
+        ? new ColumnDefaultValue("(NULL /* zero date */)", value, new LiteralValue<>(null, type))
+        : new ColumnDefaultValue(CatalystValues.sql(written), value);
   }
 
   static boolean hasPlaceholderDefault(Column column) {

@@ -10,6 +10,7 @@ import io.arrowraft.table.AutoId;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.collation.Collation;
 import io.arrowraft.table.error.SchemaException;
 import java.util.ArrayList;
@@ -125,6 +126,22 @@ public final class CreateTableTranslator {
         all.stream()
             .flatMap(each -> StoredConstraint.translate(each, name, declared).stream())
             .toList());
+  }
+
+  /**
+   * Returns the definition for {@code CREATE TABLE ... LIKE} a connector table. It uses the stored
+   * types instead of those of {@code info}, because generated columns are expressions on them.
+   */
+  public static TableDefinition copyOf(TableSchema source, TableName name, TableInfo info) {
+    Map<String, String> properties = new TreeMap<>(TableProperties.of(source));
+    properties.putAll(info.properties());
+    TableDefinition copy =
+        definition(
+            name,
+            ColumnDefaults.columns(source),
+            List.of(info.constraints()),
+            PartitionClauses.addTo(properties, info.partitions()));
+    return InheritedKeys.addToCopy(copy, source);
   }
 
   private static List<String> key(Optional<KeyConstraint> constraint, String property) {
