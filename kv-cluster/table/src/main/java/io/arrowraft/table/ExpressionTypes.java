@@ -14,6 +14,12 @@ import java.util.stream.Stream;
 
 /** The type rules of {@link RowExpression}s, which are those of Spark SQL in ANSI mode. */
 public final class ExpressionTypes {
+  /**
+   * The nominal type of {@link RowOperator#DECIMAL_OF}. Since all such values share it, comparisons
+   * and choices among them need no conversion, which would round.
+   */
+  public static final DataType UNBOUNDED_DECIMAL = DataType.decimal(38, 18);
+
   /** The scale that a decimal result keeps when its precision exceeds the maximum. */
   private static final int SCALE_KEPT = 6;
 
@@ -144,6 +150,14 @@ public final class ExpressionTypes {
               ? new Signature(given, decimal.scale() == 0 ? decimal : rounded(decimal, 0))
               : new Signature(
                   List.of(first.isInteger() ? DataType.BIGINT : DataType.DOUBLE), DataType.BIGINT);
+      case DECIMAL_OF, DECIMAL_ROUND ->
+          new Signature(List.of(numeric(operator, first), DataType.INTEGER), UNBOUNDED_DECIMAL);
+      case DECIMAL_ADD, DECIMAL_SUBTRACT, DECIMAL_MULTIPLY, DECIMAL_DIVIDE, DECIMAL_REMAINDER ->
+          fixed(List.of(UNBOUNDED_DECIMAL), 2);
+      case DECIMAL_EXACT ->
+          new Signature(
+              List.of(UNBOUNDED_DECIMAL, DataType.INTEGER),
+              DataType.decimal(DataType.DECIMAL_PRECISION_MAX, ExpressionConstants.scale(call)));
       case MYSQL_TEXT -> new Signature(given, first);
       case LENGTH, OCTET_LENGTH -> new Signature(List.of(bytes), DataType.INTEGER);
       case MD5, SHA2 -> fixed(List.of(DataType.STRING, bytes, DataType.INTEGER), given.size());

@@ -123,6 +123,19 @@ public enum RowOperator {
   JSON_TYPE("json_type", 1, 1, STRING, DataType.VARIANT),
   JSON_LENGTH("json_length", 1, 1, INTEGER, DataType.VARIANT),
   /**
+   * A number, padded to a least scale. This operator and the next six return all digits that MySQL
+   * computes, regardless of their type {@link ExpressionTypes#UNBOUNDED_DECIMAL}.
+   */
+  DECIMAL_OF("mysql_decimal", 2, 2),
+  DECIMAL_ADD("mysql_add", 2, 2),
+  DECIMAL_SUBTRACT("mysql_subtract", 2, 2),
+  DECIMAL_MULTIPLY("mysql_multiply", 2, 2),
+  DECIMAL_DIVIDE("mysql_divide", 2, 2),
+  DECIMAL_REMAINDER("mysql_remainder", 2, 2),
+  DECIMAL_ROUND("mysql_round", 2, 2),
+  /** Converts a decimal to 38 digits with a constant scale, and fails if that would round it. */
+  DECIMAL_EXACT("mysql_exact", 2, 2),
+  /**
    * The value of the first argument. The others are not evaluated: they are the strings and columns
    * that form the text with which MySQL's dialect declared it.
    */

@@ -1,5 +1,6 @@
 package io.arrowraft.table.evaluation;
 
+import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionConstants;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.Variant;
@@ -7,6 +8,8 @@ import io.arrowraft.table.error.ValueException;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantPrinter;
 import io.arrowraft.table.variant.VariantReader;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.function.Function;
 
 /** The operators that have MySQL's meaning, and no equivalent in Spark SQL. */
@@ -18,6 +21,19 @@ final class MysqlOperations {
       case BIT_AND -> values -> unsigned((Long) values[0] & (Long) values[1]);
       case BIT_OR -> values -> unsigned((Long) values[0] | (Long) values[1]);
       case BIT_XOR -> values -> unsigned((Long) values[0] ^ (Long) values[1]);
+      case DECIMAL_OF -> values -> MysqlDecimals.padded(decimal(values[0]), (Integer) values[1]);
+      case DECIMAL_ADD -> values -> MysqlDecimals.add(decimal(values[0]), decimal(values[1]));
+      case DECIMAL_SUBTRACT ->
+          values -> MysqlDecimals.subtract(decimal(values[0]), decimal(values[1]));
+      case DECIMAL_MULTIPLY ->
+          values -> MysqlDecimals.multiply(decimal(values[0]), decimal(values[1]));
+      case DECIMAL_DIVIDE -> values -> MysqlDecimals.divide(decimal(values[0]), decimal(values[1]));
+      case DECIMAL_REMAINDER ->
+          values -> MysqlDecimals.remainder(decimal(values[0]), decimal(values[1]));
+      case DECIMAL_ROUND ->
+          values ->
+              MysqlDecimals.round(decimal(values[0]), (Integer) values[1], RoundingMode.HALF_UP);
+      case DECIMAL_EXACT -> values -> exact(decimal(values[0]), (Integer) values[1]);
       case SIMPLE_LOWER -> values -> LetterCase.simpleLower((String) values[0]);
       case SIMPLE_UPPER -> values -> LetterCase.simpleUpper((String) values[0]);
       case JSON_VALID -> values -> isJson((String) values[0]);
@@ -52,6 +68,18 @@ final class MysqlOperations {
       Variant document = (Variant) values[0];
       return function.apply(VariantReader.of(document.metadata(), document.value()));
     };
+  }
+
+  private static BigDecimal decimal(Object number) {
+    return NumberOperations.exact((Number) number);
+  }
+
+  private static BigDecimal exact(BigDecimal value, int scale) {
+    if (!MysqlDecimals.fits(value, DataType.DECIMAL_PRECISION_MAX, scale)) {
+      throw NumberOperations.overflow(
+          value.toPlainString(), DataType.decimal(DataType.DECIMAL_PRECISION_MAX, scale));
+    }
+    return value.setScale(scale);
   }
 
   private static long unsigned(long bits) {

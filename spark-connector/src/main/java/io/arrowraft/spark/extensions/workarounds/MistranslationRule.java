@@ -163,9 +163,11 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
     return operand instanceof Cast || (operand instanceof Literal && operand.nullable());
   }
 
+  /** The two sets of rules agree on all results below the maximum precision. */
   private static boolean hasOtherDecimalRules(Expression part) {
     return part instanceof BinaryArithmetic arithmetic
-        && arithmetic.left().dataType() instanceof DecimalType
+        && arithmetic.dataType() instanceof DecimalType result
+        && result.precision() == DecimalType.MAX_PRECISION()
         && arithmetic.evalContext().allowDecimalPrecisionLoss()
             != SQLConf.get().decimalOperationsAllowPrecisionLoss();
   }
