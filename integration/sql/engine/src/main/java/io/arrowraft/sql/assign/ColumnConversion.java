@@ -5,6 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
 import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.MysqlFunctions;
+import io.arrowraft.sql.dialect.WideDecimals;
 import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.type.DeclaredType;
@@ -84,7 +85,10 @@ public final class ColumnConversion {
 
   private Expression numericOperand(Expression value) {
     DataType from = value.dataType();
-    if (isNumber(from) || DeclaredType.of(value).filter(DeclaredType::hasMembers).isPresent()) {
+    if (WideDecimals.isWide(value) && target.declared().isNumber()) {
+      return WideDecimals.unroundedText(value);
+    } else if (isNumber(from)
+        || DeclaredType.of(value).filter(DeclaredType::hasMembers).isPresent()) {
       return MysqlFunctions.number(value);
     } else if (from instanceof StringType) {
       return value;

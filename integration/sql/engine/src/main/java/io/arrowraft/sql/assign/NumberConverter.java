@@ -2,6 +2,7 @@ package io.arrowraft.sql.assign;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -172,7 +173,10 @@ final class NumberConverter implements Converter {
   }
 
   private BigDecimal decimal(BigDecimal number, DecimalType decimal, Adjustments adjustments) {
-    BigDecimal rounded = number.setScale(decimal.scale(), RoundingMode.HALF_UP);
+    BigDecimal rounded =
+        declared.isWideDecimal()
+            ? narrowed(number, decimal)
+            : number.setScale(decimal.scale(), RoundingMode.HALF_UP);
     if (rounded.precision() > decimal.precision()) {
       target.reportOutOfRange(adjustments);
       BigInteger nines = BigInteger.TEN.pow(decimal.precision()).subtract(BigInteger.ONE);
@@ -181,6 +185,17 @@ final class NumberConverter implements Converter {
       adjustments.shortened(target.truncated());
     }
     return rounded;
+  }
+
+  /** Fails in every mode, because MySQL would keep the digits that the stored type lacks. */
+  private BigDecimal narrowed(BigDecimal number, DecimalType stored) {
+    BigDecimal rounded = MysqlDecimals.round(number, declared.scale(), RoundingMode.HALF_UP);
+    if (!MysqlDecimals.fits(rounded, stored.precision(), stored.scale())) {
+      throw SqlError.OUT_OF_RANGE.exception(
+          "Out of range value for column '%s': %s does not fit %s, which stores the type %s. Round the value, or declare a DECIMAL of 38 digits with another scale.",
+          target.name(), rounded.toPlainString(), stored.sql(), declared.sql());
+    }
+    return rounded.setScale(stored.scale());
   }
 
   private Object floating(double number, Adjustments adjustments) {

@@ -227,7 +227,10 @@ final class ExpressionBinder {
       return ofSession;
     }
     List<Expression> arguments = values(call.arguments());
-    Expression result = MysqlFunctions.call(name, arguments);
+    Expression result =
+        DecimalArguments.isArithmetic(call)
+            ? new DecimalArguments(planning).apply(call, arguments)
+            : MysqlFunctions.call(name, arguments);
     if (arguments.stream().anyMatch(SessionCall::occursIn)) {
       SessionCalls.requireSingleEffects(name, arguments, result);
     }

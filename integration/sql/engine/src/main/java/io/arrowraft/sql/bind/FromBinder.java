@@ -195,8 +195,8 @@ final class FromBinder {
                     name ->
                         MysqlFunctions.operator(
                             "=",
-                            using(left.columns(), name).value(),
-                            using(right.columns(), name).value()))
+                            using(left.columns(), name).read(),
+                            using(right.columns(), name).read()))
                 .reduce(And::new);
     Optional<Expression> filter =
         condition.filter(each -> inner && Projection.needsOwnColumn(each));

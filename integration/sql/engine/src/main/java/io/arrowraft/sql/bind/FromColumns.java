@@ -9,7 +9,6 @@ import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.MetadataAttribute$;
-import org.apache.spark.sql.types.DataType;
 
 /**
  * The columns of a {@code FROM} clause, or of a part of it. Immutable.
@@ -25,13 +24,18 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
    *
    * @param database null unless the table is stored
    * @param hidden whether {@code *} omits it
-   * @param type of the column. A quotient's value has more digits
+   * @param declared has the type of the column. A quotient's value has more digits
    */
   record Entry(
-      String database, String table, String name, Attribute value, boolean hidden, DataType type) {
+      String database,
+      String table,
+      String name,
+      Attribute value,
+      boolean hidden,
+      Attribute declared) {
     /** Returns the expression that a reference to the column stands for. */
     Expression read() {
-      return MysqlFunctions.shown(value, type);
+      return MysqlFunctions.shown(value, declared);
     }
 
     /** Returns whether a possibly empty qualifier refers to this column's table. */
@@ -64,7 +68,7 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
               column.name(),
               column,
               MetadataAttribute$.MODULE$.isValid(column.metadata()),
-              declared.get(columns.size()).dataType()));
+              declared.get(columns.size())));
     }
     return new FromColumns(columns, columns);
   }
@@ -84,7 +88,12 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
     UnaryOperator<Entry> changed =
         old ->
             new Entry(
-                old.database, old.table, old.name, change.apply(old.value), old.hidden, old.type);
+                old.database,
+                old.table,
+                old.name,
+                change.apply(old.value),
+                old.hidden,
+                old.declared);
     return new FromColumns(
         all.stream().map(changed).toList(), visible.stream().map(changed).toList());
   }

@@ -6,6 +6,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.dialect.MysqlFunctions;
+import io.arrowraft.sql.dialect.WideDecimals;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.plan.Planning;
@@ -35,6 +36,7 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.First;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Expand;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.NumericType;
@@ -157,16 +159,20 @@ final class GroupedRows {
     int rounded =
         key < 0
                 && (value instanceof Attribute || !(value instanceof Unevaluable))
-                && value.dataType() instanceof DecimalType
+                && (value.dataType() instanceof DecimalType
+                    || value.dataType() instanceof BinaryType)
                 && !value.foldable()
-            ? indexOf(value, keys.stream().map(MysqlFunctions::precise).toList())
+            ? indexOf(value, keys.stream().map(MysqlFunctions::allDigits).toList())
             : -1;
     if (key >= 0) {
       return keyOutputs.get(key);
+
     } else if (rounded >= 0) {
       // An operator has removed the rounding of a quotient, but the groups have only the rounded
       // one.
-      return new Cast(keyOutputs.get(rounded), value.dataType(), Option.empty());
+      return WideDecimals.isWide(keys.get(rounded))
+          ? WideDecimals.digits(keyOutputs.get(rounded))
+          : new Cast(keyOutputs.get(rounded), value.dataType(), Option.empty());
     } else if (value instanceof Grouping flag && level != null) {
       return new Cast(isRolledUp(indexOf(flag.child(), keys)), flag.dataType(), Option.empty());
     } else if (value instanceof Attribute column && input.outputSet().contains(column)) {

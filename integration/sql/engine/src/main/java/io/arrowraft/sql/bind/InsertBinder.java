@@ -3,6 +3,7 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
+import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.plan.QueryPlan;
@@ -18,6 +19,7 @@ import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.syntax.Expr;
 import io.arrowraft.sql.syntax.Query;
 import io.arrowraft.sql.syntax.Statement;
+import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,10 +29,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.types.DecimalType;
 
 /** Plans an {@code INSERT} or {@code REPLACE}. */
 final class InsertBinder {
@@ -85,6 +89,7 @@ final class InsertBinder {
             ? queries.scopeOf(with, Scope.EMPTY)
             : Scope.EMPTY;
     Query query = insert.query() instanceof Query.With with ? with.body() : insert.query();
+    queries.setDestination(query, this::unroundedForNumber);
     FromColumns sourceColumns = FromColumns.NONE;
     LogicalPlan rows;
     int count;
@@ -118,6 +123,15 @@ final class InsertBinder {
                 sourceColumns, column -> new UpsertArgument(Origin.SOURCE, values.add(column)));
     return target.plan(
         List.of(new Values(queries.optimize(values.plan(rows)), inputs)), true, upsert);
+  }
+
+  /** A numeric column rounds a quotient to its own scale. */
+  private Expression unroundedForNumber(int position, Expression value) {
+    return value.dataType() instanceof DecimalType
+            && position < target.columns().size()
+            && DeclaredType.of(table.columns().get(target.columns().get(position))).isNumber()
+        ? MysqlFunctions.operator("unrounded", value)
+        : value;
   }
 
   private Attribute argument(Origin origin, int position, String name) {

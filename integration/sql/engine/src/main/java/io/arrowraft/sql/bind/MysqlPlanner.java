@@ -41,6 +41,8 @@ public final class MysqlPlanner implements StatementPlanner {
       return new ChangeBinder(queries, change).plan();
     }
     Statement.Read read = (Statement.Read) statement;
+    queries.setDestination(
+        read.query(), read.into() == null ? Destination.CLIENT : Destination.VARIABLES);
     LogicalPlan bound =
         ImplicitOrder.enforce(withFiniteResults(queries.bind(read.query(), Scope.EMPTY)));
     if (read.into() != null) {

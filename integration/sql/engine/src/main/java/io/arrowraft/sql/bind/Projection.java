@@ -100,7 +100,7 @@ final class Projection {
     }
     return rows instanceof Project
         ? rows.mapExpressions(
-            item -> item instanceof Alias ? item.mapChildren(MysqlFunctions::precise) : item)
+            item -> item instanceof Alias ? item.mapChildren(MysqlFunctions::allDigits) : item)
         : rows;
   }
 

@@ -15,6 +15,7 @@ import io.arrowraft.sql.syntax.StatementParser;
 import io.arrowraft.sql.text.Token;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,6 +61,8 @@ final class QueryBinder {
   /** Collects the expansion of each star for a new view; otherwise null. */
   Map<Query.Star, String> stars;
 
+  private final Map<Query, Destination> destinations = new IdentityHashMap<>();
+
   private final List<CTERelationDef> shared = new ArrayList<>();
   private final DefaultValues defaults = new DefaultValues();
   private int depth;
@@ -92,6 +95,14 @@ final class QueryBinder {
     } finally {
       depth--;
     }
+  }
+
+  void setDestination(Query outermost, Destination destination) {
+    destinations.put(outermost instanceof Query.With with ? with.body() : outermost, destination);
+  }
+
+  Destination destinationOf(Query.Select block) {
+    return destinations.getOrDefault(block, Destination.PLAN);
   }
 
   void recordStar(Query.Star star, List<FromColumns.Entry> columns) {

@@ -3,6 +3,7 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
+import io.arrowraft.sql.dialect.WideDecimals;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.metadata.SystemRelation;
 import io.arrowraft.sql.plan.PlanTrees;
@@ -115,11 +116,31 @@ final class SelectBinder {
       values.addAll(carried);
       carried.forEach(column -> labels.add(column.name()));
     }
+    order.replaceAll(SelectBinder::withAllDigits);
+    convertForDestination(values);
     // As in MySQL, @n := @n + 1 numbers the returned rows in their order.
     return values.stream().anyMatch(SessionCall::occursIn)
             && order.stream().noneMatch(SessionCall::occursIn)
         ? QueryBinder.named(limited(sorted(rows)), values, labels)
         : limited(project(rows, values, labels));
+  }
+
+  private static SortOrder withAllDigits(SortOrder key) {
+    return WideDecimals.isWide(key.child()) && key.deterministic()
+        ? ExpressionBinder.sortOrder(WideDecimals.sortKey(key.child()), key.isAscending())
+        : key;
+  }
+
+  private void convertForDestination(List<Expression> values) {
+    Destination destination = queries.destinationOf(select);
+    List<Expression> keys = order.stream().map(SortOrder::child).toList();
+    for (int i = 0; i < block.items.size(); i++) {
+      Expression value = values.get(i);
+      // An item that is also a sort key must remain the same expression to be evaluated only once.
+      if (value.deterministic() || GroupedRows.indexOf(value, keys) < 0) {
+        values.set(i, destination.convert(i, value));
+      }
+    }
   }
 
   private LogicalPlan where(Relation from) {

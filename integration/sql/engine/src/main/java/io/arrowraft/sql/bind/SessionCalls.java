@@ -2,6 +2,10 @@ package io.arrowraft.sql.bind;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.dialect.MysqlFunctions;
+import io.arrowraft.sql.dialect.NumericVariables;
+import io.arrowraft.sql.dialect.WideDecimals;
+import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
+import io.arrowraft.sql.dialect.runtime.WideNumbers;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.plan.Planning;
@@ -10,7 +14,6 @@ import io.arrowraft.sql.session.NamedLocks;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.SqlValue;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +29,9 @@ import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.Decimal;
+import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.unsafe.types.UTF8String;
 import scala.Option;
 
 /** Binds assignments to user variables, and the functions that change the session. */
@@ -114,32 +119,43 @@ final class SessionCalls {
 
   static Expression assignment(String variable, Expression given) {
     Expression value = MysqlFunctions.forVariable(given);
-    DataType type = value.dataType();
-    return new SessionCall(
-        variable + " := ",
-        type,
+    Expression digits = MysqlFunctions.allDigits(value);
+    DataType type = digits.dataType();
+    boolean wide = WideDecimals.isWide(value);
+    SessionCall.Body assign =
         (context, values) -> {
-          context.effects().assign(variable, SqlValue.forVariable(values[0], type));
+          SqlValue assigned =
+              wide && values[0] instanceof byte[] number
+                  ? SqlValue.ofDecimal(WideNumbers.decode(number))
+                  : SqlValue.forVariable(values[0], type);
+          context.effects().assign(variable, assigned);
           return values[0];
-        },
-        List.of(value));
+        };
+    return MysqlFunctions.shown(
+        new SessionCall(variable + " := ", type, assign, List.of(digits)), value);
   }
 
   /** Reads a variable that the statement assigns. As in MySQL, it keeps its initial type. */
   static Expression variable(String variable, Planning planning) {
-    DataType type = planning.typeOfVariable(variable);
-    return new SessionCall(
-        variable,
-        type,
-        (context, none) -> convert(context.session().variable(variable), type),
-        List.of());
+    DataType initial = planning.typeOfVariable(variable);
+    DataType type = initial instanceof NumericType ? DataTypes.StringType : initial;
+    Expression current =
+        new SessionCall(
+            variable,
+            type,
+            (context, none) -> convert(context.session().variable(variable), type),
+            List.of());
+    return initial instanceof NumericType
+        ? NumericVariables.read(variable, initial, current)
+        : current;
   }
 
   /** Returns whether an expression is a result of {@link #variable}. */
   static boolean isVariable(Expression value) {
-    return value instanceof SessionCall call
-        && call.children().isEmpty()
-        && call.prettyName().startsWith("@");
+    return NumericVariables.isRead(value)
+        || (value instanceof SessionCall call
+            && call.children().isEmpty()
+            && call.prettyName().startsWith("@"));
   }
 
   /** Fails if the expression of a function would repeat an effect of its arguments. */
@@ -164,20 +180,24 @@ final class SessionCalls {
     return (counts ? 1 : 0) + children.stream().mapToInt(SessionCalls::effects).sum();
   }
 
+  /** Converts to a string or a binary string. */
   private static Object convert(SqlValue current, DataType type) {
-    if (current.value() == null || current.type().equals(type)) {
-      return current.value();
-    } else if (current.value() instanceof Double number && type.equals(DataTypes.StringType)) {
-      return SqlValue.of(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()).value();
+    Object value = current.value();
+    if (value == null || current.type().equals(type)) {
+      return value;
     }
-    Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
-    Expression value = new Literal(current.value(), current.type());
-    // A direct cast to an integer would truncate instead of rounding.
-    Expression rounded =
-        type.equals(DataTypes.LongType)
-            ? new Cast(value, new DecimalType(DecimalType.MAX_PRECISION(), 0), zone)
-            : value;
-    return new Cast(rounded, type, zone).eval(null);
+    UTF8String text;
+    if (value instanceof Decimal number) {
+      text = UTF8String.fromString(number.toJavaBigDecimal().toPlainString());
+    } else if (value instanceof Double || value instanceof Float) {
+      text = MysqlNumbers.doubleText(((Number) value).doubleValue());
+    } else {
+      Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
+      text =
+          (UTF8String)
+              new Cast(new Literal(value, current.type()), DataTypes.StringType, zone).eval(null);
+    }
+    return type.equals(DataTypes.BinaryType) ? text.getBytes() : text;
   }
 
   /**

@@ -90,8 +90,7 @@ final class Subqueries {
     LogicalPlan plan = bind(query);
     List<Expression> columns = new ArrayList<>(list(plan.output()));
     if (columns.size() == 1) {
-      return List.of(
-          MysqlFunctions.shown(scalar(Projection.unrounded(plan)), columns.get(0).dataType()));
+      return List.of(MysqlFunctions.shown(scalar(Projection.unrounded(plan)), columns.get(0)));
     }
     Expression struct = scalar(select(ExpressionBinder.asOperand(columns), plan));
     return IntStream.range(0, columns.size())

@@ -15,6 +15,7 @@ import java.util.Map;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.CurrentRow$;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.RangeFrame$;
 import org.apache.spark.sql.catalyst.expressions.RankLike;
@@ -31,6 +32,8 @@ import org.apache.spark.sql.catalyst.expressions.WindowFunction;
 import org.apache.spark.sql.catalyst.expressions.WindowSpecDefinition;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Window;
+import org.apache.spark.sql.types.Decimal;
+import org.apache.spark.sql.types.DecimalType;
 import scala.Option;
 
 /** Binds the calls of window functions, and builds their operators. */
@@ -70,6 +73,7 @@ record Windows(ExpressionBinder binder, Block block) {
         function instanceof WindowFunction fixed && !(fixed.frame() instanceof UnspecifiedFrame$)
             ? fixed.frame()
             : frame(window.frame(), !window.order().isEmpty());
+    requireExactDistances(frame, order);
     Expression whole =
         MysqlFunctions.resolve(
             call.name(),
@@ -79,6 +83,21 @@ record Windows(ExpressionBinder binder, Block block) {
       throw misplaced(call);
     }
     return Block.register(whole, block.windows);
+  }
+
+  /** Spark would round the distance of a {@code RANGE} frame to the scale of the sort key. */
+  private static void requireExactDistances(WindowFrame frame, List<SortOrder> order) {
+    if (order.isEmpty() || !(order.get(0).dataType() instanceof DecimalType key)) {
+      return;
+    }
+    for (Literal distance : Trees.nodes((Expression) frame, Literal.class)) {
+      if (distance.value() instanceof Decimal number
+          && number.toJavaBigDecimal().stripTrailingZeros().scale() > key.scale()) {
+        throw SqlError.UNSUPPORTED.exception(
+            "The distance %s has more fractional digits than the window's sort key. Use at most %d.",
+            number, key.scale());
+      }
+    }
   }
 
   private static SqlException misplaced(Expr.Call call) {

@@ -8,6 +8,7 @@ import io.arrowraft.sql.plan.SessionQuery;
 import io.arrowraft.sql.plan.SqlPlanner;
 import io.arrowraft.sql.plan.WritePlan;
 import io.arrowraft.sql.result.QueryResult;
+import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;
@@ -21,7 +22,7 @@ import io.arrowraft.sql.write.WriteExecutor;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.Decimal;
 
 /** Plans and runs queries and DML. Thread-safe. */
 public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteExecutor writes) {
@@ -89,18 +90,20 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
         return UpdateResult.NONE;
       }
       for (int i = 0; i < variables.size(); i++) {
-        DataType type = result.columns().get(i).type();
-        context
-            .effects()
-            .assign(
-                variables.get(i),
-                SqlValue.forVariable(row.isNullAt(i) ? null : row.get(i, type), type));
+        context.effects().assign(variables.get(i), forVariable(row, i, result.columns().get(i)));
       }
       if (rows.next() != null) {
         throw SqlError.MORE_THAN_ONE_ROW.exception("Result consisted of more than one row");
       }
       return variables.isEmpty() ? UpdateResult.NONE : new UpdateResult(1, 1, 0);
     }
+  }
+
+  private static SqlValue forVariable(InternalRow row, int position, ResultColumn column) {
+    Object value = row.isNullAt(position) ? null : row.get(position, column.type());
+    return column.wide() && value instanceof Decimal number
+        ? SqlValue.ofDecimal(number.toJavaBigDecimal())
+        : SqlValue.forVariable(value, column.type());
   }
 
   /** Returns the lines of {@code EXPLAIN}. */
@@ -129,8 +132,10 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
       result = (QueryResult) execute(query, arguments, context);
     }
     try (RowStream rows = result.rows()) {
-      DataType type = result.columns().get(0).type();
-      return new SqlValue(InternalRow.copyValue(rows.next().get(0, type)), type);
+      ResultColumn column = result.columns().get(0);
+      return column.wide()
+          ? forVariable(rows.next(), 0, column)
+          : new SqlValue(InternalRow.copyValue(rows.next().get(0, column.type())), column.type());
     }
   }
 }

@@ -107,9 +107,17 @@ final class MySqlExpressions {
     return to.assign(value(written), target);
   }
 
-  /** Like {@link #translate}, for a generated column, whose value no writer adjusts to its type. */
+  /** Like {@link #translate}, for the value of a column. */
+  RowExpression assigned(Expr written, DeclaredType declared) {
+    return declared.isWideDecimal()
+        ? StoredDecimals.assigned(
+            to.exactOperand(value(written)), declared.scale(), (DataType.Decimal) target)
+        : translate(written);
+  }
+
+  /** Like {@link #assigned}, for a generated column, whose value no writer adjusts to its type. */
   RowExpression generated(Expr written, DeclaredType declared) {
-    RowExpression value = translate(written);
+    RowExpression value = assigned(written, declared);
     if (target.isFloating() && declared.scale() != null && !type(value).isInteger()) {
       throw unsupported("the rounding to " + declared.sql(), "Declare the column as a DECIMAL.");
     }
@@ -132,7 +140,7 @@ final class MySqlExpressions {
     RowExpression result;
     if (written instanceof Expr.Name name) {
       result = column(name);
-    } else if (isConstant(written)) {
+    } else if (isConstant(written) && !hasHiddenDigits(written)) {
       result = narrowed(to.constant(written));
     } else if (written instanceof Expr.Junction junction) {
       result =
@@ -153,6 +161,17 @@ final class MySqlExpressions {
     return result;
   }
 
+  /** Returns whether a query would round a constant, such as the factor in {@code a * (1 / 3)}. */
+  private static boolean hasHiddenDigits(Expr constant) {
+    return constant instanceof Expr.Call call
+        && switch (call.name().replace(Expr.OPERATOR, "")) {
+          case "/" -> true;
+          case "+", "-", "*", "%", "negate" ->
+              call.arguments().stream().anyMatch(MySqlExpressions::hasHiddenDigits);
+          default -> false;
+        };
+  }
+
   /** Gives a computed integer, such as the {@code -(1)} of a dump, the type of its literal. */
   private static RowExpression narrowed(RowExpression value) {
     return value instanceof RowExpression.Constant constant
@@ -170,13 +189,20 @@ final class MySqlExpressions {
   private RowExpression column(Expr.Name name) {
     return columns.stream()
         .filter(column -> column.name().equalsIgnoreCase(name.last()))
-        .<RowExpression>map(
-            column ->
-                new RowExpression.Reference(
-                    column.id(), List.of(), ExpressionTypes.ofDeclared(column.declared())))
+        .map(MySqlExpressions::reference)
         .findFirst()
         .orElseThrow(
             () -> SqlError.UNKNOWN_COLUMN.exception("Unknown column '%s' in the expression", name));
+  }
+
+  private static RowExpression reference(Column column) {
+    RowExpression stored =
+        new RowExpression.Reference(
+            column.id(), List.of(), ExpressionTypes.ofDeclared(column.declared()));
+    DeclaredType declared = DeclaredType.of(column);
+    return declared.isWideDecimal()
+        ? call(RowOperator.DECIMAL_OF, stored, declared.scale())
+        : stored;
   }
 
   /** Returns a balanced tree, because the depth of a stored expression is limited. */
@@ -214,6 +240,11 @@ final class MySqlExpressions {
         DataType type =
             SparkTypes.fromSpark(((Expr.Constant) a.get(1)).value().type()).orElseThrow();
         yield to.as(to.assign(value(a.get(0)), type), type);
+      }
+      case "cast_wide" -> {
+        int scale = Integer.parseInt(MySqlText.word(a.get(2)));
+        yield call(
+            RowOperator.DECIMAL_OF, to.rounded(to.exactOperand(value(a.get(0))), scale), scale);
       }
       default -> new StoredFunctions(this, to, name, a).translate();
     };
@@ -272,7 +303,8 @@ final class MySqlExpressions {
       return shift(to.temporal(value(left)), interval.arguments(), symbol.equals("-") ? -1 : 1);
     }
     RowExpression result =
-        call(OPERATORS.get(symbol), widened(to.number(value(left))), to.number(value(right)));
+        StoredDecimals.arithmetic(
+            OPERATORS.get(symbol), widened(to.number(value(left))), to.number(value(right)));
     boolean mayBeNegative =
         symbol.equals("-")
             ? hasUnsignedDifferences()
@@ -317,11 +349,7 @@ final class MySqlExpressions {
   }
 
   private RowExpression divide(List<RowExpression> numbers) {
-    return new RowExpression.Call(
-        RowOperator.DIVIDE,
-        numbers.stream().anyMatch(each -> type(each).isFloating())
-            ? numbers
-            : numbers.stream().map(to::decimal).toList());
+    return StoredDecimals.arithmetic(RowOperator.DIVIDE, numbers.get(0), numbers.get(1));
   }
 
   private RowExpression shift(RowExpression start, List<Expr> interval, int sign) {

@@ -106,6 +106,8 @@ final class MySqlText {
       case "$cast" ->
           print(
               "cast(", a.get(0), " as ", word(a.get(1)), a.size() > 2 ? a.subList(2, 3) : "", ")");
+      case "$wide_literal" -> print(word(a.get(0)));
+      case "$cast_wide" -> print("cast(", a.get(0), " as decimal", a.subList(1, 3), ")");
       case "$cast_as" ->
           print(
               "cast(",

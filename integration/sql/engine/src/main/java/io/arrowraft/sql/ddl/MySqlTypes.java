@@ -10,6 +10,7 @@ import io.arrowraft.sql.text.SyntaxOption;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.text.TokenCursor;
 import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -153,7 +154,7 @@ final class MySqlTypes {
         yield name.equals("tinyint") && size == 1 && !unsigned ? named(name, 1) : named(name);
       }
       case "decimal" -> {
-        requireAtMost(SqlError.UNSUPPORTED, name, size, DecimalType.MAX_PRECISION());
+        requireAtMost(SqlError.PRECISION_TOO_LARGE, name, size, MysqlDecimals.PRECISION_MAX);
         yield named(name, size == 0 ? 10 : size, scale(name, sizes));
       }
       case "float", "double" -> {
@@ -188,7 +189,9 @@ final class MySqlTypes {
 
   private static long scale(String type, List<Long> sizes) {
     long scale = sizes.size() == 2 ? sizes.get(1) : 0;
-    int max = type.equals("decimal") ? DecimalType.MAX_PRECISION() : SCALE_MAX;
+    boolean isSparkDecimal =
+        type.equals("decimal") && scale > 0 && sizes.get(0) <= DecimalType.MAX_PRECISION();
+    int max = isSparkDecimal ? DecimalType.MAX_PRECISION() : SCALE_MAX;
     requireAtMost(SqlError.SCALE_TOO_LARGE, type, scale, max);
     return scale == 0
         ? 0

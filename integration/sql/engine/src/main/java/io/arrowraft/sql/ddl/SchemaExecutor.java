@@ -22,6 +22,7 @@ import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.route.QueryRouter;
+import io.arrowraft.sql.route.WideRows;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.syntax.Expr;
@@ -158,7 +159,8 @@ sealed class SchemaExecutor permits DetachedExecutor {
   }
 
   RowStream execute(BoundStatement query) {
-    return queries.execute((QueryPlan) query.plan(), query.parameters(), context);
+    QueryPlan plan = (QueryPlan) query.plan();
+    return WideRows.narrowed(plan.columns(), queries.execute(plan, query.parameters(), context));
   }
 
   /** Makes a call that scans a table, and that the statement's cancellation interrupts. */

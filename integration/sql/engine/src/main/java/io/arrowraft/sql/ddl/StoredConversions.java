@@ -15,6 +15,7 @@ import io.arrowraft.table.IntervalType;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.RowExpression.Constant;
 import io.arrowraft.table.RowOperator;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -28,8 +29,6 @@ import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
   /** NULL, until a conversion gives it a type. */
   static final RowExpression NULL = new Constant(DataType.STRING, Optional.empty());
-
-  private static final int DIVISOR_DIGITS_MIN = 10;
 
   static DataType type(RowExpression value) {
     return ExpressionTypes.of(value);
@@ -115,7 +114,10 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
       // MySQL rounds it half to even.
       throw unsupported("the rounding of a FLOAT or DOUBLE", "Use a DECIMAL, floor or ceil.");
     } else if (type instanceof DataType.Decimal) {
-      return call(RowOperator.ROUND, value, scale);
+      return call(
+          StoredDecimals.isUnbounded(value) ? RowOperator.DECIMAL_ROUND : RowOperator.ROUND,
+          value,
+          scale);
     } else if (type.isInteger() || type.equals(DataType.BOOLEAN)) {
       return scale < 0 ? call(RowOperator.ROUND, as(value, DataType.BIGINT), scale) : number(value);
     }
@@ -124,13 +126,14 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
         scale);
   }
 
-  /** Converts to an operand of an exact division. A divisor's digits add to a quotient's scale. */
-  RowExpression decimal(RowExpression number) {
-    return as(
-        number,
-        type(number) instanceof DataType.Decimal own
-            ? DataType.decimal(Math.max(DIVISOR_DIGITS_MIN, own.precision()), own.scale())
-            : DataType.decimal(type(number).equals(DataType.BIGINT) ? 19 : DIVISOR_DIGITS_MIN, 0));
+  /** Converts to a value that a {@code DECIMAL} of more than 38 digits rounds to its scale. */
+  RowExpression exactOperand(RowExpression value) {
+    if (!type(value).isNumeric() && !type(value).equals(DataType.BOOLEAN)) {
+      throw unsupported(
+          "the conversion of a " + type(value).sql() + " to a DECIMAL of more than 38 digits",
+          "Cast it to a smaller DECIMAL.");
+    }
+    return StoredDecimals.unbounded(number(value));
   }
 
   RowExpression truth(RowExpression value) {
@@ -152,14 +155,17 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
             .anyMatch(
                 node ->
                     node instanceof RowExpression.Call call
-                        && call.operator() == RowOperator.DIVIDE)
-        && !(value instanceof RowExpression.Call last && last.operator() == RowOperator.ROUND)) {
+                        && call.operator() == RowOperator.DECIMAL_DIVIDE)
+        && !(value instanceof RowExpression.Call last
+            && last.operator() == RowOperator.DECIMAL_ROUND)) {
       throw unsupported("the conversion of a quotient to a string", "Apply round first.");
     } else if (type.isFloating()
         || !(type.isNumeric() || type.equals(DataType.DATE) || type.equals(DataType.STRING))) {
       throw unsupported("the conversion of a " + type.sql() + " to a string");
     }
-    return as(value, DataType.STRING);
+    return as(
+        StoredDecimals.isUnbounded(value) ? rounded(value, MysqlDecimals.SCALE_MAX) : value,
+        DataType.STRING);
   }
 
   RowExpression temporal(RowExpression value) {
@@ -188,6 +194,8 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
               "0",
               call(RowOperator.JSON_UNQUOTE, value)),
           type);
+    } else if (type instanceof DataType.Decimal decimal && StoredDecimals.isUnbounded(value)) {
+      return StoredDecimals.assigned(value, decimal.scale(), decimal);
     } else if (type.isInteger()
         || (type instanceof DataType.Decimal && !type(value).isFloating())) {
       return type instanceof DataType.Decimal decimal
@@ -231,6 +239,6 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
       conversion =
           hasNumbers && (compared || !types.contains(DataType.STRING)) ? this::number : this::text;
     }
-    return values.stream().map(conversion).toList();
+    return StoredDecimals.unify(values.stream().map(conversion).toList());
   }
 }

@@ -28,7 +28,8 @@ import org.apache.spark.sql.catalyst.expressions.Literal;
  */
 record StoredValues(SchemaExecutor schemas, List<Column> columns) {
   RowExpression check(Expr condition) {
-    return stored(condition, DataType.BOOLEAN);
+    return withText(
+        new MySqlExpressions(schemas, columns, DataType.BOOLEAN).translate(condition), condition);
   }
 
   /** Gives a column the default or the generation expression that its definition has. */
@@ -58,7 +59,10 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
     }
     RowExpression formula;
     if (!MySqlExpressions.isCurrentTime(value)) {
-      formula = stored(value, column.type());
+      formula =
+          withText(
+              new MySqlExpressions(schemas, columns, column.type()).assigned(value, declared),
+              value);
     } else if (StoredConversions.isTemporal(column.type())) {
       // Without its text, because it is shown with the precision of the column.
       formula = MySqlExpressions.now(column.type()).inTimeZone(schemas.timeZone());
@@ -72,7 +76,8 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
 
   private Column withConstant(Column column, DeclaredType declared, Expr value) {
     try {
-      SqlValue given = schemas.evaluate(value);
+      SqlValue given =
+          schemas.evaluate(declared.isNumber() ? Expr.operator("unrounded", value) : value);
       Object converted =
           conversion(column, declared)
               .apply(new Literal(given.value(), given.type()), Adjustments.REJECT);
@@ -94,10 +99,6 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
   static SqlException invalidDefault(String column, Throwable cause) {
     return new SqlException(
         SqlError.INVALID_DEFAULT, "Invalid default value for '" + column + "'", cause);
-  }
-
-  private RowExpression stored(Expr written, DataType type) {
-    return withText(new MySqlExpressions(schemas, columns, type).translate(written), written);
   }
 
   private RowExpression withText(RowExpression value, Expr written) {

@@ -40,8 +40,10 @@ import io.arrowraft.sql.dialect.runtime.MysqlDates;
 import io.arrowraft.sql.dialect.runtime.MysqlJson;
 import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
 import io.arrowraft.sql.dialect.runtime.MysqlStrings;
+import io.arrowraft.sql.dialect.runtime.WideNumbers;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.ZeroDates;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.CurrentDate;
@@ -78,6 +80,10 @@ final class Conversions {
     Expression displayed = DeclaredColumns.displayed(value);
     if (displayed != null) {
       return displayed;
+    } else if (NumericVariables.isRead(value)) {
+      return NumericVariables.text(value);
+    } else if (WideDecimals.isWide(value) || Decimals.scale(value) > Decimals.typeScale(value)) {
+      return WideDecimals.text(value);
     } else if (isString(value)) {
       return DeclaredColumns.plain(value);
     } else if (isDate(value)) {
@@ -156,6 +162,9 @@ final class Conversions {
   /** Converts to a decimal, as {@code CAST} does. */
   static Expression decimal(Expression given, DecimalType type) {
     Expression value = DeclaredColumns.numberedChoice(given);
+    if (Decimals.exceedsType(value)) {
+      return cast(WideDecimals.castTo(value, type.precision(), type.scale()), type);
+    }
     return isString(value) || isJson(value)
         ? lenient(
             MysqlConversions.class,
@@ -167,12 +176,17 @@ final class Conversions {
         : cast(number(value), type);
   }
 
-  private static Expression numberText(Expression value) {
+  static Expression numberText(Expression value) {
     return isJson(value) ? invoke(MysqlJson.class, "numberText", STRING, value) : text(value);
   }
 
   static Expression real(Expression value) {
-    return cast(number(value), DOUBLE);
+    if (NumericVariables.isReadOrChosen(value)) {
+      return NumericVariables.real(value);
+    }
+    return WideDecimals.isWide(value)
+        ? invoke(WideNumbers.class, "toDouble", DOUBLE, WideDecimals.digits(value))
+        : cast(number(value), DOUBLE);
   }
 
   /** Converts to the nearest BIGINT. The fraction of a string is truncated. */
@@ -188,7 +202,10 @@ final class Conversions {
     } else if (isJson(value)) {
       return rounded(value);
     }
-    Expression number = number(value);
+    Expression number =
+        WideDecimals.isWide(value)
+            ? WideDecimals.toInteger(value, RoundingMode.HALF_UP)
+            : number(value);
     if (isFloating(number)) {
       return invoke(MysqlConversions.class, "nearestLong", BIGINT, number);
     }
@@ -214,7 +231,7 @@ final class Conversions {
     if (isBoolean(value) || isUntyped(value)) {
       return cast(value, BOOLEAN);
     }
-    Expression number = number(value);
+    Expression number = WideDecimals.isWide(value) ? real(value) : number(value);
     return new Not(new EqualTo(number, cast(literal(0), number.dataType())));
   }
 
@@ -352,6 +369,6 @@ final class Conversions {
               ? Conversions::bytes
               : branch -> isString(branch) ? branch : text(branch);
     }
-    return branches.stream().map(conversion).toList();
+    return DecimalComparisons.withoutRounding(branches.stream().map(conversion).toList());
   }
 }

@@ -2,18 +2,20 @@ package io.arrowraft.sql.dialect;
 
 import static io.arrowraft.sql.dialect.Conversions.number;
 import static io.arrowraft.sql.dialect.Terms.BIGINT;
-import static io.arrowraft.sql.dialect.Terms.DIVISION_BY_ZERO;
 import static io.arrowraft.sql.dialect.Terms.cast;
 import static io.arrowraft.sql.dialect.Terms.invoke;
 import static io.arrowraft.sql.dialect.Terms.isDecimal;
+import static io.arrowraft.sql.dialect.Terms.isInteger;
 import static io.arrowraft.sql.dialect.Terms.literal;
-import static io.arrowraft.sql.dialect.Terms.severity;
 
 import io.arrowraft.sql.dialect.runtime.MysqlOperators;
 import io.arrowraft.sql.limit.ConstantCall;
+import io.arrowraft.sql.type.DeclaredType;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.FrameLessOffsetWindowFunction;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
@@ -22,36 +24,78 @@ import org.apache.spark.sql.types.Decimal;
 import org.apache.spark.sql.types.DecimalType;
 
 /**
- * The two kinds of exact numbers that Catalyst has no type for. Each is an outer node that numeric
+ * The kinds of exact numbers that Catalyst has no type for. Each is an outer node that numeric
  * operators remove, and that all other consumers see.
  *
  * <ul>
  *   <li>A quotient has more digits than its type shows: {@code 2 / 3} is 0.666666666, shown as
  *       0.6667. The outer node is the cast that rounds.
+ *   <li>A {@code DECIMAL(65,30)} column shows more digits than its stored type has, and so does a
+ *       result that is computed from it. The outer node is a cast that changes nothing.
+ *   <li>{@link WideDecimals} can have more than 38 digits.
  *   <li>A {@code BIGINT UNSIGNED} is a {@code DECIMAL(20)}. The outer node converts its 64 bits.
  * </ul>
  */
 final class Decimals {
   static final int PRECISION_MAX = DecimalType.MAX_PRECISION();
-  private static final int SHOWN_SCALE_MAX = 30;
-
-  /** The default of {@code div_precision_increment}. */
-  private static final int QUOTIENT_DIGITS = 4;
-
-  /** MySQL computes a fraction in words of this many digits. */
-  private static final int WORD_DIGITS = 9;
-
-  /** A quotient drops fractional digits to keep this many integer digits. */
-  private static final int INTEGER_DIGITS_KEPT = 20;
 
   static final DataType UNSIGNED = new DecimalType(20, 0);
   private static final String TO_UNSIGNED = "unsigned";
   private static final TreeNodeTag<Boolean> SHOWN = new TreeNodeTag<>("arrowraft.shown");
 
+  private static final TreeNodeTag<Integer> PADDED_SCALE =
+      new TreeNodeTag<>("arrowraft.paddedScale");
+
   private Decimals() {}
 
+  /** Returns the scale of a value's type in MySQL. */
   static int scale(Expression value) {
+    if (!isDecimal(value)) {
+      return 0;
+    }
+    Expression origin = DeclaredColumns.origin(value);
+    if (origin instanceof FrameLessOffsetWindowFunction shifted) {
+      return scale(shifted.input());
+    }
+    int declared =
+        WideDecimals.isWide(origin)
+            ? WideDecimals.shownScale(origin)
+            : origin.containsTag(PADDED_SCALE)
+                ? origin.getTagValue(PADDED_SCALE).get()
+                : DeclaredType.of(origin).map(DeclaredType::scale).orElse(0);
+    return Math.max(declared, typeScale(value));
+  }
+
+  /** Returns the scale of a value's type in Catalyst. */
+  static int typeScale(Expression value) {
     return value.dataType() instanceof DecimalType type ? type.scale() : 0;
+  }
+
+  /** Like {@link #typeScale}, but includes the hidden digits of a quotient. */
+  static int usedScale(Expression value) {
+    return typeScale(precise(value));
+  }
+
+  static int largest(List<Expression> values, ToIntFunction<Expression> digits) {
+    return values.stream().mapToInt(digits).max().orElse(0);
+  }
+
+  static boolean isExact(Expression value) {
+    return isDecimal(value) || isInteger(value);
+  }
+
+  /** Returns whether a number can have digits that only {@link WideDecimals#digits} returns. */
+  static boolean exceedsType(Expression value) {
+    return WideDecimals.isWide(value) || NumericVariables.isReadOrChosen(value);
+  }
+
+  /** If one operand is floating, converts those for which Spark's own cast would lack digits. */
+  static List<Expression> besideDoubles(List<Expression> operands) {
+    return operands.stream().noneMatch(Terms::isFloating)
+        ? operands
+        : operands.stream()
+            .map(value -> exceedsType(value) ? Conversions.real(value) : value)
+            .toList();
   }
 
   /** Returns the number of digits before the point of an integer or a decimal. */
@@ -75,51 +119,21 @@ final class Decimals {
 
   /** Gives a decimal result the largest scale of some operands. */
   static Expression shown(Expression result, List<Expression> operands) {
-    return shown(result, operands.stream().mapToInt(Decimals::scale).max().orElse(0));
+    return shown(result, largest(operands, Decimals::scale));
   }
 
-  /** Gives a decimal result a smaller scale, and keeps its digits for {@link #precise}. */
-  static Expression shown(Expression result, int wanted) {
-    int scale = Math.min(wanted, SHOWN_SCALE_MAX);
-    if (scale(result) <= wanted) {
+  /** Gives a decimal result another scale, and keeps its digits for {@link #precise}. */
+  static Expression shown(Expression result, int scale) {
+    if (isDecimal(result) && scale(result) < scale) {
+      Expression padded = Terms.copy(result);
+      padded.setTagValue(PADDED_SCALE, scale);
+      return padded;
+    } else if (typeScale(result) <= scale) {
       return result;
     }
     Expression rounded = cast(result, new DecimalType(integerDigits(result) + 1 + scale, scale));
     rounded.setTagValue(SHOWN, true);
     return rounded;
-  }
-
-  /** Divides exact numbers. */
-  static Expression divide(Expression dividend, Expression divisor) {
-    Expression left = number(dividend);
-    Expression right = number(divisor);
-    int computed =
-        Math.max(
-            inWords(scale(left)) + inWords(scale(right)),
-            inWords(scale(left) + scale(right) + QUOTIENT_DIGITS));
-    int kept = Math.min(integerDigits(left) + scale(right), INTEGER_DIGITS_KEPT);
-    return shown(
-        quotient(left, right, Math.min(computed, PRECISION_MAX - kept)),
-        scale(dividend) + QUOTIENT_DIGITS);
-  }
-
-  private static int inWords(int digits) {
-    return (digits + WORD_DIGITS - 1) / WORD_DIGITS * WORD_DIGITS;
-  }
-
-  /** Returns a quotient that is truncated to a scale. See also {@link StoreArithmetic}. */
-  static Expression quotient(Expression dividend, Expression divisor, int scale) {
-    // Two spare digits prove to the connector that the rewritten form cannot overflow.
-    int precision = Math.min(PRECISION_MAX, integerDigits(dividend) + scale(divisor) + 2 + scale);
-    return invoke(
-        MysqlOperators.class,
-        "quotient",
-        new DecimalType(precision, scale),
-        decimal(dividend),
-        decimal(divisor),
-        literal(precision),
-        literal(scale),
-        literal(severity(DIVISION_BY_ZERO)));
   }
 
   /** Reads 64 bits as a BIGINT UNSIGNED. */

@@ -7,6 +7,7 @@ import static io.arrowraft.sql.dialect.Terms.cast;
 import static io.arrowraft.sql.dialect.Terms.invoke;
 import static io.arrowraft.sql.dialect.Terms.isBoolean;
 import static io.arrowraft.sql.dialect.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.dialect.Terms.isDecimal;
 import static io.arrowraft.sql.dialect.Terms.isInteger;
 import static io.arrowraft.sql.dialect.Terms.isTime;
 import static io.arrowraft.sql.dialect.Terms.isTimestamp;
@@ -20,6 +21,7 @@ import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.sql.type.NumberDisplay;
 import io.arrowraft.table.ZeroDates;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -116,7 +118,8 @@ final class DeclaredColumns {
       return null;
     }
     Expression plain =
-        Conversions.text(display.scale() < 0 ? plain(value) : Conversions.real(value));
+        Conversions.text(
+            display.scale() < 0 || isDecimal(value) ? plain(value) : Conversions.real(value));
     return invoke(
         DeclaredValues.class,
         "display",
@@ -137,6 +140,9 @@ final class DeclaredColumns {
   static Optional<DeclaredType> derivedType(Expression value) {
     if (isUnsignedInteger(value)) {
       return Optional.of(UNSIGNED);
+    } else if (Decimals.scale(value) > Decimals.typeScale(value)) {
+      return Optional.of(
+          DeclaredType.named("decimal", MysqlDecimals.PRECISION_MAX, Decimals.scale(value)));
     }
     OptionalInt digits =
         isTimestamp(value) || isTime(value) ? FractionDigits.of(value) : OptionalInt.empty();

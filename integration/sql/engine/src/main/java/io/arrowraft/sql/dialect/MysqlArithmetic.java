@@ -14,7 +14,6 @@ import static io.arrowraft.sql.dialect.Terms.INT;
 import static io.arrowraft.sql.dialect.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.dialect.Terms.SIGNED_SUBTRACTION;
 import static io.arrowraft.sql.dialect.Terms.cast;
-import static io.arrowraft.sql.dialect.Terms.coerced;
 import static io.arrowraft.sql.dialect.Terms.invoke;
 import static io.arrowraft.sql.dialect.Terms.isBinary;
 import static io.arrowraft.sql.dialect.Terms.isConstant;
@@ -67,7 +66,6 @@ import org.apache.spark.sql.types.DecimalType;
 
 /** Arithmetic and bit operators, mathematical functions, and the aggregates of numbers. */
 final class MysqlArithmetic {
-  private static final DecimalType WIDEST_DECIMAL = new DecimalType(38, 15);
 
   private MysqlArithmetic() {}
 
@@ -91,15 +89,19 @@ final class MysqlArithmetic {
   }
 
   private static Expression sum(Expression value, Expression summand) {
+    if (WideDecimals.isWide(value) && value.deterministic()) {
+      return WideDecimals.sum(value);
+    }
     Expression sum = spark("sum", summand);
     return isInteger(sum) ? Decimals.decimal(sum) : shown(sum, value);
   }
 
   private static Expression average(Expression value) {
     Expression summand = summand(value);
+    Expression counted = WideDecimals.isWide(summand) ? WideDecimals.digits(summand) : summand;
     return isFloating(summand) || isInterval(summand)
         ? spark("avg", summand)
-        : Decimals.divide(sum(value, summand), spark("count", summand));
+        : DecimalOperators.divide(sum(value, summand), spark("count", counted));
   }
 
   /** Gives a decimal result the scale that MySQL derives from the scales of its operands. */
@@ -112,6 +114,13 @@ final class MysqlArithmetic {
     return Decimals.scale(isTimestamp(operand) || isTime(operand) ? number(operand) : operand);
   }
 
+  /**
+   * Converts to a number. Unlike {@link Conversions#number}, keeps the shown scale of a decimal.
+   */
+  private static Expression operand(Expression value) {
+    return isDecimal(value) ? value : number(value);
+  }
+
   private static void defineOperators(FunctionTable table) {
     table.defineInternal("+", 2, 2, a -> add(a.get(0), a.get(1)));
     table.defineInternal("-", 2, 2, a -> subtract(a.get(0), a.get(1)));
@@ -119,18 +128,37 @@ final class MysqlArithmetic {
     table.defineInternal("/", 2, 2, a -> divide(a.get(0), a.get(1)));
     table.defineInternal("div", 2, 2, a -> divideIntegers(exact(a.get(0)), exact(a.get(1))));
     table.define("mod " + INTERNAL_PREFIX + "%", 2, 2, a -> remainder(a.get(0), a.get(1)));
+    table.defineInternal("negate", 1, 1, a -> negate(a.get(0)));
     table.defineInternal(
-        "negate",
+        "unrounded",
         1,
         1,
         a ->
-            isInterval(a.get(0))
-                ? new UnaryMinus(a.get(0))
-                : shown(new UnaryMinus(wide(a.get(0))), a.get(0)));
+            WideDecimals.isWide(a.get(0))
+                ? WideDecimals.unroundedText(a.get(0))
+                : Decimals.precise(a.get(0)));
+  }
+
+  private static Expression negate(Expression value) {
+    if (isInterval(value)) {
+      return new UnaryMinus(value);
+    }
+    return isDecimal(operand(value))
+        ? DecimalOperators.negate(operand(value))
+        : new UnaryMinus(promoted(value));
+  }
+
+  private static Expression abs(Expression value) {
+    if (Decimals.isUnsigned(value)) {
+      return value;
+    }
+    return isDecimal(operand(value))
+        ? DecimalOperators.abs(operand(value))
+        : spark("abs", promoted(value));
   }
 
   /** Converts to a number, and an integer to a BIGINT. */
-  private static Expression wide(Expression value) {
+  private static Expression promoted(Expression value) {
     Expression number = number(value);
     return isInteger(number) ? cast(number, BIGINT) : number;
   }
@@ -142,19 +170,28 @@ final class MysqlArithmetic {
 
   /** Applies an operator. The result for two integers is unsigned if one of them is. */
   private static Expression apply(
-      BinaryOperator<Expression> operator, Expression left, Expression right) {
-    return apply(operator, left, right, isUnsigned(left) || isUnsigned(right));
+      BinaryOperator<Expression> operator,
+      BinaryOperator<Expression> onDecimals,
+      Expression left,
+      Expression right) {
+    return apply(operator, onDecimals, left, right, isUnsigned(left) || isUnsigned(right));
   }
 
   private static Expression apply(
-      BinaryOperator<Expression> operator, Expression left, Expression right, boolean unsigned) {
-    Expression first = number(left);
-    Expression second = number(right);
+      BinaryOperator<Expression> operator,
+      BinaryOperator<Expression> onDecimals,
+      Expression left,
+      Expression right,
+      boolean unsigned) {
+    Expression first = operand(left);
+    Expression second = operand(right);
     if (isInteger(first) && isInteger(second)) {
-      Expression result = operator.apply(wide(first), wide(second));
+      Expression result = operator.apply(promoted(first), promoted(second));
       return unsigned ? DeclaredColumns.nonNegative(result) : result;
+    } else if (isFloating(first) || isFloating(second)) {
+      return operator.apply(real(first), real(second));
     }
-    Expression result = coerced(operator.apply(first, second));
+    Expression result = onDecimals.apply(first, second);
     return Stream.of(first, second).allMatch(each -> isInteger(each) || Decimals.isUnsigned(each))
         ? Decimals.checked(result, unsigned)
         : result;
@@ -166,7 +203,7 @@ final class MysqlArithmetic {
     }
     return isSparkInterval(right)
         ? MysqlDateFunctions.shift(left, right, false)
-        : shown(apply(Add::new, left, right), left, right);
+        : apply(Add::new, DecimalOperators::add, left, right);
   }
 
   private static Expression subtract(Expression left, Expression right) {
@@ -176,13 +213,13 @@ final class MysqlArithmetic {
     boolean unsigned =
         (isUnsigned(left) || isUnsigned(right))
             && !SQLConf.get().getConfString(SIGNED_SUBTRACTION, "false").equals("true");
-    return shown(apply(Subtract::new, left, right, unsigned), left, right);
+    return apply(Subtract::new, DecimalOperators::subtract, left, right, unsigned);
   }
 
   private static Expression multiply(Expression left, Expression right) {
     return isSparkInterval(left) || isSparkInterval(right)
         ? new Multiply(left, right)
-        : Decimals.shown(apply(Multiply::new, left, right), scale(left) + scale(right));
+        : apply(Multiply::new, DecimalOperators::multiply, left, right);
   }
 
   private static Expression divide(Expression left, Expression right) {
@@ -191,34 +228,43 @@ final class MysqlArithmetic {
     }
     return isFloating(number(left)) || isFloating(number(right))
         ? new Divide(real(left), divisor(real(right)))
-        : Decimals.divide(isDecimal(left) ? left : number(left), right);
+        : DecimalOperators.divide(operand(left), operand(right));
   }
 
   private static Expression divideIntegers(Expression dividend, Expression divisor) {
     boolean unsigned = isUnsigned(dividend) || isUnsigned(divisor);
-    return isInteger(dividend) && isInteger(divisor)
-        ? apply(
-            (left, right) -> new IntegralDivide(left, divisor(right)), dividend, divisor, unsigned)
-        : Decimals.checked(Decimals.quotient(dividend, divisor, 0), unsigned);
+    if (!isInteger(dividend) || !isInteger(divisor)) {
+      return Decimals.checked(DecimalOperators.integerQuotient(dividend, divisor), unsigned);
+    }
+    Expression result = new IntegralDivide(promoted(dividend), divisor(promoted(divisor)));
+    return unsigned ? DeclaredColumns.nonNegative(result) : result;
   }
 
   private static Expression remainder(Expression left, Expression right) {
-    Expression result = coerced(new Remainder(wide(left), divisor(wide(right))));
-    return Decimals.isUnsigned(left) && isDecimal(result) && Decimals.scale(result) == 0
+    Expression dividend = operand(left);
+    Expression divisor = operand(right);
+    if (isFloating(dividend) || isFloating(divisor)) {
+      return new Remainder(real(dividend), divisor(real(divisor)));
+    } else if (isInteger(dividend) && isInteger(divisor)) {
+      return new Remainder(promoted(dividend), divisor(promoted(divisor)));
+    }
+    Expression result = DecimalOperators.remainder(dividend, divisor);
+    return Decimals.isUnsigned(left) && Decimals.scale(result) == 0
         ? Decimals.checked(result, true)
-        : shown(result, left, right);
+        : result;
   }
 
   /** Spark's operators fail for a divisor of zero, so it becomes NULL unless that is intended. */
-  private static Expression divisor(Expression number) {
+  static Expression divisor(Expression number) {
     int severity = severity(DIVISION_BY_ZERO);
     return severity == Warnings.FAIL
         ? number
         : invoke(MysqlOperators.class, "divisor", number.dataType(), number, literal(severity));
   }
 
+  /** Converts to a number, unless that would be a double, which has fewer digits than a string. */
   private static Expression exact(Expression value) {
-    return isFloating(number(value)) ? Conversions.decimal(value, WIDEST_DECIMAL) : number(value);
+    return isFloating(number(value)) ? value : number(value);
   }
 
   private static void defineBitOperators(FunctionTable table) {
@@ -272,9 +318,7 @@ final class MysqlArithmetic {
   }
 
   private static void defineFunctions(FunctionTable table) {
-    table.define(
-        "abs",
-        value -> Decimals.isUnsigned(value) ? value : shown(spark("abs", wide(value)), value));
+    table.define("abs", MysqlArithmetic::abs);
     table.define("sign", value -> cast(new Signum(real(value)), INT));
     table.convertArguments("sin cos tan degrees radians ln log2 log10", 1, Conversions::real);
     table.define("sqrt asin acos", 1, 1, a -> nullIfNaN(spark(a.function(), real(a.get(0)))));
@@ -295,13 +339,8 @@ final class MysqlArithmetic {
                 : invoke(MysqlNumbers.class, "log", DOUBLE, real(a.get(0)), real(a.get(1))));
     table.define("ceil ceiling", value -> toInteger("ceil", number(value)));
     table.define("floor", value -> toInteger("floor", number(value)));
-    table.define(
-        "round",
-        1,
-        2,
-        a -> shown(round(wide(a.get(0)), a.get(1, 0), RoundingMode.HALF_UP), a.get(0)));
-    table.define(
-        "truncate", 2, 2, a -> shown(round(wide(a.get(0)), a.get(1), RoundingMode.DOWN), a.get(0)));
+    table.define("round", 1, 2, a -> round(a.get(0), a.get(1, 0), RoundingMode.HALF_UP));
+    table.define("truncate", 2, 2, a -> round(a.get(0), a.get(1), RoundingMode.DOWN));
     table.define("rand", 0, 1, a -> a.size() == 0 ? new Rand() : seededRandom(a.get(0)));
   }
 
@@ -333,13 +372,28 @@ final class MysqlArithmetic {
     }
     if (!isDecimal(number)) {
       return invoke(MysqlNumbers.class, function, DOUBLE, number);
+    } else if (WideDecimals.isWide(number)) {
+      return WideDecimals.toInteger(
+          number, function.equals("ceil") ? RoundingMode.CEILING : RoundingMode.FLOOR);
     }
     Expression result = spark(function, number);
     return Decimals.integerDigits(number) <= BIGINT_DIGITS ? cast(result, BIGINT) : result;
   }
 
-  private static Expression round(Expression number, Expression digits, RoundingMode mode) {
+  private static Expression round(Expression value, Expression digits, RoundingMode mode) {
     Expression count = integer(digits);
+    int scaleMax =
+        count.foldable() && count.eval(null) instanceof Long wanted
+            ? (int) Math.max(0, Math.min(Decimals.PRECISION_MAX, wanted))
+            : Decimals.PRECISION_MAX;
+    return WideDecimals.isWide(value)
+        ? WideDecimals.round(value, count, scaleMax, mode)
+        : Decimals.shown(
+            roundNumber(promoted(value), count, scaleMax, mode), Math.min(scaleMax, scale(value)));
+  }
+
+  private static Expression roundNumber(
+      Expression number, Expression count, int scaleMax, RoundingMode mode) {
     boolean halfUp = mode == RoundingMode.HALF_UP;
     if (isFloating(number)) {
       return invoke(MysqlNumbers.class, "roundDouble", DOUBLE, number, count, literal(halfUp));
@@ -347,10 +401,7 @@ final class MysqlArithmetic {
       return new Round(number, cast(count, INT));
     }
     DecimalType type = (DecimalType) Decimals.decimal(number).dataType();
-    int scale = type.scale();
-    if (count.foldable() && count.eval(null) instanceof Long wanted) {
-      scale = (int) Math.max(0, Math.min(scale, wanted));
-    }
+    int scale = Math.min(type.scale(), scaleMax);
     int precision = Math.min(DecimalType.MAX_PRECISION(), type.precision() + 1);
     Expression result =
         invoke(

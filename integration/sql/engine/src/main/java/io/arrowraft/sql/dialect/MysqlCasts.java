@@ -45,6 +45,14 @@ final class MysqlCasts {
 
     // The second argument is a NULL of the target type.
     table.defineInternal("cast_as", 2, 2, a -> toSparkType(a.get(0), a.get(1)));
+    table.defineInternal(
+        "cast_wide",
+        3,
+        3,
+        a ->
+            WideDecimals.castTo(
+                a.get(0), Integer.parseInt(a.keyword(1)), Integer.parseInt(a.keyword(2))));
+    table.defineInternal("wide_literal", 1, 1, a -> WideDecimals.ofLiteral(a.keyword(0)));
   }
 
   private static Expression toMysqlType(CallArguments call) {
@@ -82,7 +90,7 @@ final class MysqlCasts {
       return date(value);
     } else if (isNumber(target) && !isNested(value) && !isSparkInterval(value)) {
       return target.dataType() instanceof DecimalType type
-          ? decimal(value, type)
+          ? DeclaredColumns.plain(decimal(value, type))
           : isInteger(target)
               ? cast(integer(value), target.dataType())
               : convert(real(value), target.dataType());

@@ -48,8 +48,11 @@ import io.arrowraft.sql.type.DeclaredType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.CaseWhen;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
@@ -93,8 +96,13 @@ final class MysqlComparisons {
     }
 
     Expression of(Expression left, Expression right) {
+      List<Expression> operands = Decimals.besideDoubles(List.of(left, right));
+      if (DecimalComparisons.lackCommonType(operands)) {
+        return DecimalComparisons.compare(this, left, right);
+      }
       return CharComparisons.pad(
-          coerced(constructor.apply(widened(left, right), widened(right, left))));
+          coerced(
+              constructor.apply(widened(operands.get(0), right), widened(operands.get(1), left))));
     }
 
     /** Spark reduces a comparison with a constant beyond BIGINT to true or false, even for NULL. */
@@ -219,6 +227,8 @@ final class MysqlComparisons {
       return compareJson(operator, jsonValue(left), jsonValue(right));
     } else if (needsNoConversion(left, right)) {
       return operator.of(left, right);
+    } else if (Decimals.exceedsType(left) || Decimals.exceedsType(right)) {
+      return operator.of(number(left), number(right));
     } else if (isConstant(left)
         && (!isConstant(right) || (isString(left) && Terms.isTime(right)))) {
       return compare(operator.mirrored(), right, left);
@@ -393,8 +403,8 @@ final class MysqlComparisons {
   }
 
   private static Expression between(Expression value, Expression low, Expression high) {
-    if (!value.deterministic()) {
-      return spark("between", value, low, high);
+    if (!value.deterministic() && !NumericVariables.isRead(value)) {
+      return spark("between", DecimalComparisons.withoutRounding(List.of(value, low, high)));
     } else if (isString(value)
         && ((isNumber(low) && isString(high)) || (isString(low) && isNumber(high)))) {
       // All three operands have one type.
@@ -411,7 +421,11 @@ final class MysqlComparisons {
     List<Expression> candidates =
         hasShortYears ? given.stream().map(each -> asYear(each, value)).toList() : given;
     boolean row = value instanceof CreateNamedStruct;
-    if (!row && !isJson(value)) {
+    List<Expression> operands = Stream.concat(Stream.of(value), candidates.stream()).toList();
+    if (DecimalComparisons.lackCommonType(operands) && !(value instanceof Attribute)) {
+      return new In(
+          WideDecimals.key(value), seq(candidates.stream().map(WideDecimals::key).toList()));
+    } else if (!row && !isJson(value) && !NumericVariables.isRead(value)) {
       List<Expression> converted = new ArrayList<>();
       for (Expression candidate : candidates) {
         converted.add(
@@ -419,7 +433,9 @@ final class MysqlComparisons {
                 ? candidate
                 : isConstant(candidate) ? convertCandidate(value, candidate) : null);
       }
-      if (!converted.contains(null)) {
+      if (!converted.contains(null)
+          && !DecimalComparisons.lackCommonType(
+              Stream.concat(Stream.of(value), converted.stream()).toList())) {
         Expression found = CharComparisons.pad(coerced(new In(value, seq(converted))));
         // The smallest BIGINT also stands for each string that equals no integer.
         return mayHoldLimit(Operator.EQUAL, value) && candidates.stream().anyMatch(Terms::isString)
@@ -454,13 +470,21 @@ final class MysqlComparisons {
             anyOf(conditions.subList(0, half)), anyOf(conditions.subList(half, conditions.size())));
   }
 
-  private static Expression ifElse(Expression condition, List<Expression> branches) {
-    List<Expression> values = unify(branches);
-    return Decimals.shown(coerced(new If(condition, values.get(0), values.get(1))), branches);
+  /** Builds an expression that returns one of its branches, which it receives in a common type. */
+  private static Expression choice(
+      List<Expression> branches, Function<List<Expression>, Expression> constructor) {
+    return DecimalComparisons.isWideChoice(branches)
+        ? WideDecimals.of(
+            constructor.apply(branches.stream().map(WideDecimals::digits).toList()), branches)
+        : Decimals.shown(coerced(constructor.apply(unify(branches))), branches);
   }
 
-  private static Expression coalesce(List<Expression> values) {
-    return Decimals.shown(coerced(new Coalesce(seq(unify(values)))), values);
+  private static Expression ifElse(Expression condition, List<Expression> branches) {
+    return choice(branches, values -> new If(condition, values.get(0), values.get(1)));
+  }
+
+  private static Expression coalesce(List<Expression> branches) {
+    return choice(branches, values -> new Coalesce(seq(values)));
   }
 
   /** Builds {@code CASE} from pairs of a condition and a value, followed by the default value. */
@@ -470,13 +494,15 @@ final class MysqlComparisons {
       values.add(parts.get(i));
     }
     values.add(parts.get(parts.size() - 1));
-    List<Expression> unified = unify(values);
-    List<Tuple2<Expression, Expression>> branches = new ArrayList<>();
-    for (int i = 0; i < values.size() - 1; i++) {
-      branches.add(new Tuple2<>(truth(parts.get(2 * i)), unified.get(i)));
-    }
-    return Decimals.shown(
-        coerced(new CaseWhen(seq(branches), Option.apply(unified.get(values.size() - 1)))), values);
+    return choice(
+        values,
+        unified -> {
+          List<Tuple2<Expression, Expression>> branches = new ArrayList<>();
+          for (int i = 0; i < values.size() - 1; i++) {
+            branches.add(new Tuple2<>(truth(parts.get(2 * i)), unified.get(i)));
+          }
+          return new CaseWhen(seq(branches), Option.apply(unified.get(values.size() - 1)));
+        });
   }
 
   /** Spark would convert the default value to the type of the first argument. */
@@ -490,6 +516,14 @@ final class MysqlComparisons {
 
   /** Spark's {@code greatest} and {@code least} skip NULL; MySQL's return it. */
   private static Expression extreme(CallArguments call) {
+    if (DecimalComparisons.isWideChoice(call.all())) {
+      return choice(
+          call.all(),
+          values ->
+              values.stream()
+                  .reduce((left, right) -> WideDecimals.call(call.function(), left, right))
+                  .orElseThrow());
+    }
     List<Expression> typed = call.all().stream().filter(value -> !isUntyped(value)).toList();
     boolean datesAsText =
         typed.stream().anyMatch(Terms::isDateOrTimestamp)

@@ -11,6 +11,7 @@ import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.limit.ConstantCall;
 import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +44,6 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateFunction;
 import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.Metadata;
 import scala.Option;
 
@@ -65,7 +65,7 @@ public final class MysqlFunctions {
 
   /** Calls a scalar function, whose name is in lower case. */
   public static Expression call(String name, List<Expression> arguments) {
-    Expression call = build(name, arguments);
+    Expression call = build(name, operands(name, arguments));
     if (call instanceof Generator || call instanceof HigherOrderFunction) {
       throw SqlError.UNSUPPORTED.exception(
           "The function %s requires Spark's dialect. Run SET arrowraft_dialect = 'spark'.", name);
@@ -78,6 +78,13 @@ public final class MysqlFunctions {
   /** Applies an operator, such as {@code =}. */
   public static Expression operator(String symbol, Expression... operands) {
     return call(Terms.INTERNAL_PREFIX + symbol, List.of(operands));
+  }
+
+  /** A wide decimal need not fit its type if only its presence matters. */
+  private static List<Expression> operands(String function, List<Expression> arguments) {
+    return function.equals("isnull") || function.equals("count")
+        ? arguments.stream().map(MysqlFunctions::allDigits).toList()
+        : arguments;
   }
 
   private static Expression build(String name, List<Expression> arguments) {
@@ -107,9 +114,9 @@ public final class MysqlFunctions {
   public static Expression aggregate(
       String name, List<Expression> arguments, boolean distinct, List<SortOrder> order) {
     List<Expression> operands =
-        distinct && name.equals("count")
-            ? arguments.stream().map(MysqlFunctions::groupingKey).toList()
-            : arguments;
+        distinct
+            ? arguments.stream().map(value -> distinctOperand(name, value)).toList()
+            : operands(name, arguments);
     Expression call = ConstantCall.unwrap(build(name, operands));
     if (call instanceof WindowFunction) {
       return call;
@@ -129,6 +136,16 @@ public final class MysqlFunctions {
               return ((AggregateFunction) resolve(name, sorted))
                   .toAggregateExpression(distinct, Option.empty());
             }));
+  }
+
+  /** The sum of a wide decimal would remove the duplicates from each group of its digits. */
+  private static Expression distinctOperand(String function, Expression value) {
+    return switch (function) {
+      case "count" -> groupingKey(value);
+      case "sum", "avg" ->
+          WideDecimals.isWide(value) ? Decimals.shown(Terms.copy(value), List.of(value)) : value;
+      default -> value;
+    };
   }
 
   /**
@@ -196,13 +213,35 @@ public final class MysqlFunctions {
     return Decimals.precise(value);
   }
 
-  /** Reverses {@link #precise}, given the type of its argument. */
-  public static Expression shown(Expression precise, DataType type) {
-    return type instanceof DecimalType decimal ? Decimals.shown(precise, decimal.scale()) : precise;
+  /** Like {@link #precise}, but also returns the digits of a wide decimal, as a binary string. */
+  public static Expression allDigits(Expression value) {
+    return WideDecimals.isWide(value) ? WideDecimals.digits(value) : precise(value);
+  }
+
+  /** Reverses {@link #allDigits}, given its argument or a column that holds that. */
+  public static Expression shown(Expression digits, Expression original) {
+    if (!Terms.isDecimal(original)) {
+      return digits;
+    }
+    return Terms.isBinary(digits)
+        ? WideDecimals.withDigits(original, digits)
+        : Decimals.shown(digits, List.of(original));
+  }
+
+  /** Makes the hidden digits of a quotient part of its value. */
+  public static Expression withAllDigitsShown(Expression quotient) {
+    return WideDecimals.isWide(quotient)
+        ? WideDecimals.of(
+            WideDecimals.digits(quotient), MysqlDecimals.SCALE_MAX, MysqlDecimals.SCALE_MAX)
+        : precise(quotient);
   }
 
   /** Returns a quotient with all its digits, and makes arithmetic on doubles fail on overflow. */
   public static Expression forStorage(Expression value) {
+    if (NumericVariables.isRead(value) && !Terms.isDecimal(value)) {
+      // A column reads the variable in its initial type, whichever type the column has.
+      return Terms.copy(value);
+    }
     return value instanceof BinaryArithmetic && Terms.isFloating(value)
         ? finite(value)
         : precise(value);
@@ -255,6 +294,7 @@ public final class MysqlFunctions {
                 ? DeclaredColumns::plainUnsigned
                 : DeclaredColumns::plain)
         .map(value -> FractionDigits.shared(value, values))
+        .map(value -> Decimals.shown(value, values))
         .toList();
   }
 

@@ -353,7 +353,12 @@ final class MysqlStringFunctions {
     Expression digits = integer(call.get(1));
     return isFloating(number)
         ? invoke(MysqlNumbers.class, "formatDouble", STRING, number, digits)
-        : invoke(MysqlNumbers.class, "formatDecimal", STRING, text(number), digits);
+        : invoke(
+            MysqlNumbers.class,
+            "formatDecimal",
+            STRING,
+            WideDecimals.unroundedText(number),
+            digits);
   }
 
   private static void definePatterns(FunctionTable table) {

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.dialect;
 
 import static io.arrowraft.sql.dialect.Decimals.integerDigits;
-import static io.arrowraft.sql.dialect.Decimals.scale;
+import static io.arrowraft.sql.dialect.Decimals.typeScale;
 import static io.arrowraft.sql.dialect.Terms.cast;
 import static io.arrowraft.sql.dialect.Terms.literal;
 import static io.arrowraft.sql.dialect.Terms.nullOf;
@@ -11,6 +11,7 @@ import io.arrowraft.sql.dialect.runtime.MysqlOperators;
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.type.DeclaredType;
 import org.apache.spark.sql.catalyst.expressions.Add;
+import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Divide;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
@@ -55,6 +56,15 @@ public final class StoreArithmetic {
     };
   }
 
+  /**
+   * Returns whether an operator needs {@code spark.sql.decimalOperations.allowPrecisionLoss} to be
+   * off in order to be pushed down, because the connector derives its type from that setting.
+   */
+  public static boolean forbidsPrecisionLoss(Expression node) {
+    return node instanceof BinaryArithmetic operator
+        && !operator.evalContext().allowDecimalPrecisionLoss();
+  }
+
   /** The inner subtraction overflows exactly if the value is negative. */
   private static Expression nonNegative(Expression value) {
     return isNatural(value)
@@ -83,9 +93,10 @@ public final class StoreArithmetic {
   private static Expression quotient(StaticInvoke call) {
     Expression dividend = call.arguments().head();
     Expression given = call.arguments().apply(1);
-    int scale = scale(call);
-    int digits = Math.max(integerDigits(dividend), integerDigits(given)) + 1 + scale(given) + scale;
-    if (digits > Decimals.PRECISION_MAX || scale == 0 || scale < scale(dividend)) {
+    int scale = typeScale(call);
+    int digits =
+        Math.max(integerDigits(dividend), integerDigits(given)) + 1 + typeScale(given) + scale;
+    if (digits > Decimals.PRECISION_MAX || scale == 0 || scale < typeScale(dividend)) {
       return call;
     }
     Expression divisor =

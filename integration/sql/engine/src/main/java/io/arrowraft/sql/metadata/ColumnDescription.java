@@ -192,8 +192,9 @@ public record ColumnDescription(
     if (literal.value() instanceof byte[] bytes) {
       return "0x" + HexFormat.of().withUpperCase().formatHex(bytes);
     } else if (value instanceof Number) {
+      int scale = declared.isWideDecimal() ? declared.scale() : -1;
       return DeclaredValues.text(
-          literal.value(), declared.display().orElse(new NumberDisplay(-1, 0)));
+          literal.value(), declared.display().orElse(new NumberDisplay(scale, 0)));
     } else if (value.equals(ZeroDates.DATE)) {
       return ZeroDates.TEXT;
     } else if (declared.timePrecision() != null) {

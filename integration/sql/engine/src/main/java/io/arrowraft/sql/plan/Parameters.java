@@ -65,6 +65,10 @@ final class Parameters {
         : new ParameterSlot(slot, value.type(), nullable);
   }
 
+  boolean isDecimalOperand(int slot) {
+    return lifted.get(slot).decimalOperand();
+  }
+
   Expression of(SessionValue value) {
     if (!sessionValues.contains(value)) {
       sessionValues.add(value);

@@ -125,6 +125,11 @@ public final class Planning {
     return parameters.slot(slot);
   }
 
+  /** See {@link StatementTemplate.Parameter#decimalOperand}. */
+  public boolean isDecimalOperand(int slot) {
+    return parameters.isDecimalOperand(slot);
+  }
+
   /** Returns the value of one of MySQL's functions about the session, or null for another name. */
   public Expression sessionValue(String function, int arguments) {
     SessionValue value = SessionValue.ofFunction(function);

@@ -4,6 +4,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.dialect.MysqlFunctions;
+import io.arrowraft.sql.dialect.WideDecimals;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.TableSchema;
@@ -16,6 +17,7 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.SetOperation;
 import org.apache.spark.sql.catalyst.plans.logical.UnionBase;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.DecimalType;
 
 /** Describes the output of an analyzed plan, and traces each column to its table. */
@@ -23,18 +25,28 @@ final class ResultColumns {
   private ResultColumns() {}
 
   static List<ResultColumn> of(LogicalPlan plan) {
-    return list(plan.output()).stream()
-        .map(
-            column ->
-                new ResultColumn(
-                    column.name(),
-                    column.dataType(),
-                    column.nullable(),
-                    source(plan, column),
-                    column.dataType() instanceof DecimalType
-                        && MysqlFunctions.isUnsigned(PlanTrees.definition(plan, column)),
-                    DeclaredType.of(column).map(DeclaredType::timePrecision).orElse(0)))
-        .toList();
+    return list(plan.output()).stream().map(column -> describe(plan, column)).toList();
+  }
+
+  private static ResultColumn describe(LogicalPlan plan, Attribute column) {
+    if (column.dataType() instanceof BinaryType) {
+      Optional<ResultColumn> wide =
+          WideDecimals.describe(column.name(), PlanTrees.definition(plan, column));
+      if (wide.isPresent()) {
+        return wide.get();
+      }
+    }
+    return new ResultColumn(
+        column.name(),
+        column.dataType(),
+        column.nullable(),
+        source(plan, column),
+        column.dataType() instanceof DecimalType
+            && MysqlFunctions.isUnsigned(PlanTrees.definition(plan, column)),
+        DeclaredType.of(column)
+            .map(type -> type.isWideDecimal() ? type.scale() : type.timePrecision())
+            .orElse(0),
+        /* wide= */ false);
   }
 
   private static Optional<ResultColumn.Source> source(LogicalPlan plan, Attribute column) {

@@ -96,6 +96,9 @@ final class CoprocessorRoute implements AutoCloseable {
                 conf,
                 () -> {
                   LogicalPlan bound = binder.bind(plan.optimized(), parameters, timestamp);
+                  conf.setConf(
+                      SQLConf.DECIMAL_OPERATIONS_ALLOW_PREC_LOSS(),
+                      PlanBinder.allowsPrecisionLoss(bound));
                   return new Execution(conf, parameters, PushedPlan.of(bound), writes, run);
                 }));
   }

@@ -85,4 +85,9 @@ final class PlanBinder {
         options,
         OptionalLong.of(stored.timestamp().orElse(timestamp)));
   }
+
+  /** Returns the value of Spark's setting with which the stores can compute a plan's decimals. */
+  static boolean allowsPrecisionLoss(LogicalPlan plan) {
+    return PlanTrees.expressions(plan).stream().noneMatch(StoreArithmetic::forbidsPrecisionLoss);
+  }
 }

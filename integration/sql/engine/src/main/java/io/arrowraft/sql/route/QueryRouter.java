@@ -47,6 +47,10 @@ public final class QueryRouter implements AutoCloseable {
 
   /** Starts a query. */
   public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
+    return WideRows.decoded(plan.columns(), start(plan, parameters, context));
+  }
+
+  private RowStream start(QueryPlan plan, Object[] parameters, StatementContext context) {
     RouteSelector.Choice choice = selector.choose(plan, parameters, context);
     onStart(choice.route(), plan, context);
     if (context.profile() != null) {

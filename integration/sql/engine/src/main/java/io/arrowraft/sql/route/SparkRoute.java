@@ -106,7 +106,7 @@ final class SparkRoute implements AutoCloseable {
   /** Runs the analyzed plan of a query. Spark optimizes it, but resolves no names. */
   RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
     Limited bound = bind(plan, parameters, context);
-    SparkSession session = session(context, bound.hasLargeValues());
+    SparkSession session = session(context, bound);
     return start(
             session,
             context,
@@ -129,7 +129,7 @@ final class SparkRoute implements AutoCloseable {
   /** Returns the lines of Spark's physical plan. */
   List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
     Limited bound = bind(plan, parameters, context);
-    SparkSession session = session(context, bound.hasLargeValues());
+    SparkSession session = session(context, bound);
     Supplier<String> text = () -> query(session, bound.plan()).executedPlan().treeString();
     return new AnalyticalRun(queue, context)
         .interruptibly(() -> session.withActive(text::get))
@@ -144,11 +144,13 @@ final class SparkRoute implements AutoCloseable {
         context, () -> ValueBudget.forPlanning(context).apply(() -> ExpressionLimits.apply(bound)));
   }
 
-  private SparkSession session(StatementContext context, boolean largeValues) {
+  private SparkSession session(StatementContext context, Limited bound) {
+    boolean largeValues = bound.hasLargeValues();
+    boolean precisionLoss = PlanBinder.allowsPrecisionLoss(bound.plan());
     SparkSession root = context.await(application.session());
     ZoneId zone = context.session().timeZone();
     return sessions.get(
-        List.of(root.sparkContext(), zone, largeValues),
+        List.of(root.sparkContext(), zone, largeValues, precisionLoss),
         absent -> {
           SparkSession session = newSession(root, zone);
           // A broadcast counts toward the statement's memory, in which small rows grow severalfold.
@@ -158,6 +160,7 @@ final class SparkRoute implements AutoCloseable {
                   engine.settings().get(SqlSettings.STATEMENT_MEMORY) / 32);
           session.conf().set("spark.sql.autoBroadcastJoinThreshold", broadcastBytes);
           session.conf().set("spark.sql.adaptive.autoBroadcastJoinThreshold", broadcastBytes);
+          session.conf().set(SQLConf.DECIMAL_OPERATIONS_ALLOW_PREC_LOSS().key(), precisionLoss);
           if (largeValues) {
             FOR_LARGE_VALUES.forEach(session.conf()::set);
           }

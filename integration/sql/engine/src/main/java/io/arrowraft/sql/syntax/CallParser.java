@@ -5,6 +5,7 @@ import io.arrowraft.sql.text.SqlValue;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.text.Token.Kind;
 import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -292,7 +293,7 @@ final class CallParser {
       in.accept("PRECISION");
       return castAs(value, plain);
     } else if (!in.acceptAny("DECIMAL", "DEC").isEmpty()) {
-      return castAs(value, decimal());
+      return castToDecimal(value);
     }
     Expr type =
         Expr.of(
@@ -325,21 +326,28 @@ final class CallParser {
     return Expr.operator("cast_as", value, new Expr.Constant(new SqlValue(null, type)));
   }
 
-  private DataType decimal() {
+  private Expr.Call castToDecimal(Expr value) {
     if (!in.accept("(")) {
-      return new DecimalType(DECIMAL_PRECISION, 0);
+      return castAs(value, new DecimalType(DECIMAL_PRECISION, 0));
     }
     long precision = in.integer();
     long scale = in.accept(",") ? in.integer() : 0;
     in.expect(")");
+    boolean wide = precision > DecimalType.MAX_PRECISION();
     if (precision < 1
-        || precision > DecimalType.MAX_PRECISION()
+        || precision > MysqlDecimals.PRECISION_MAX
         || scale < 0
-        || scale > precision) {
+        || scale > (wide ? MysqlDecimals.SCALE_MAX : precision)) {
       throw SqlError.UNSUPPORTED.exception(
-          "DECIMAL(%d, %d) is not supported. Use 1 to 38 digits, and a scale of at most as many.",
+          "DECIMAL(%d, %d) is not supported. Use 1 to 65 digits, of which at most 30 are fractional.",
           precision, scale);
     }
-    return new DecimalType((int) precision, (int) scale);
+    return wide
+        ? Expr.operator(
+            "cast_wide",
+            value,
+            new Expr.Constant(SqlValue.of(precision)),
+            new Expr.Constant(SqlValue.of(scale)))
+        : castAs(value, new DecimalType((int) precision, (int) scale));
   }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -244,13 +245,15 @@ final class ExpressionParser {
     };
   }
 
-  /** A number with more digits than a DECIMAL has is a DOUBLE. */
   private Expr number(boolean negative) {
     Token number = in.next();
-    return new Expr.Constant(
-        SqlValue.ofLiteral(number, negative)
-            .or(() -> SqlValue.ofLiteral(number.with(Kind.NUMBER, number.text() + "e0"), negative))
-            .orElseThrow(() -> in.error("expected a number")));
+    Optional<SqlValue> value = SqlValue.ofLiteral(number, negative);
+    if (value.isPresent()) {
+      return new Expr.Constant(value.get());
+    } else if (!number.text().matches("[0-9.]+")) {
+      throw in.error("expected a number");
+    }
+    return Expr.operator("wide_literal", Expr.of((negative ? "-" : "") + number.text()));
   }
 
   private Expr parentheses() {

@@ -42,6 +42,8 @@ final class LiteralLifter {
   private static final Set<String> TYPED_BY_ARGUMENT =
       Set.of("ROUND", "TRUNCATE", "STR_TO_DATE", "FORMAT");
 
+  private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
+
   private static final Set<String> BEFORE_CONSTANT =
       Set.of("LIMIT", "OFFSET", "INTERVAL", "ESCAPE", "SEPARATOR", "OF");
 
@@ -122,12 +124,26 @@ final class LiteralLifter {
       if (position == Position.ROW_VALUE) {
         value = asRowValue(value, rowTypes);
       }
-      add(token, new Parameter(value, position, literal ? in.subList(i, last + 1) : List.of()));
+      add(
+          token,
+          new Parameter(
+              value,
+              position,
+              literal ? in.subList(i, last + 1) : List.of(),
+              !literal && isDecimalOperand(i, value)));
       i = last;
     }
     // The same text has another meaning with other options.
     text.options().forEach(option -> key.append('\0').append(option.ordinal()));
     return new StatementTemplate(key.toString(), out, parameters, dependsOnClock);
+  }
+
+  private boolean isDecimalOperand(int position, SqlValue value) {
+    boolean isStringArgument =
+        at(position).kind() == Kind.PLACEHOLDER && value.value() instanceof UTF8String;
+    return (isStringArgument || value.value() instanceof Decimal)
+        && (ARITHMETIC.contains(at(position - 1).keyword())
+            || ARITHMETIC.contains(at(position + 1).keyword()));
   }
 
   private Token at(int position) {
@@ -286,6 +302,7 @@ final class LiteralLifter {
   private void add(Token token, Parameter parameter) {
     SqlValue value = parameter.value();
     boolean nullSlot = value.value() == null && parameter.position() != Position.ROW_VALUE;
+    key.append(parameter.decimalOperand() ? "?decimal" : "");
     key.append(nullSlot ? "?null " : "?").append(typeName(value.type())).append('?');
     out.add(token.with(Kind.PARAMETER, Integer.toString(parameters.size())));
     parameters.add(parameter);

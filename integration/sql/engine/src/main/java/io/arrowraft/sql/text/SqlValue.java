@@ -1,7 +1,9 @@
 package io.arrowraft.sql.text;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.DataType;
@@ -20,7 +22,6 @@ public record SqlValue(Object value, DataType type) {
   public static final SqlValue NULL = new SqlValue(null, DataTypes.NullType);
 
   private static final int DIGITS_MAX = 38;
-  private static final int VARIABLE_SCALE_MIN = 10;
 
   /** Returns a string, or NULL of type string. */
   public static SqlValue of(String text) {
@@ -44,6 +45,25 @@ public record SqlValue(Object value, DataType type) {
     };
   }
 
+  /**
+   * Returns a decimal with the smallest type. To fit 38 digits, it can lose trailing zeros, and the
+   * digits after the 30th fractional one, which MySQL does not show.
+   */
+  public static SqlValue ofDecimal(BigDecimal exact) {
+    int scale =
+        Math.max(0, Math.min(exact.scale(), DIGITS_MAX - MysqlDecimals.integerDigits(exact)));
+    BigDecimal value =
+        MysqlDecimals.round(exact, Math.max(scale, MysqlDecimals.SCALE_MAX), RoundingMode.HALF_UP);
+    if (!MysqlDecimals.fits(value, DIGITS_MAX, scale)) {
+      throw SqlError.NUMERIC_OVERFLOW.exception(
+          "A variable cannot hold %s, which has more than 38 digits. Apply ROUND to the value.",
+          value.toPlainString());
+    }
+    int precision = Math.max(1, MysqlDecimals.integerDigits(value) + scale);
+    return new SqlValue(
+        Decimal.apply(value.setScale(scale), precision, scale), new DecimalType(precision, scale));
+  }
+
   /** Returns a copy of a computed value, as a user variable stores it. */
   public static SqlValue forVariable(Object value, DataType type) {
     return value instanceof Boolean truth
@@ -54,8 +74,7 @@ public record SqlValue(Object value, DataType type) {
   /** Returns the type in which a statement reads a variable with this value while it assigns it. */
   public DataType variableType() {
     if (value instanceof Decimal) {
-      return new DecimalType(
-          DIGITS_MAX, Math.max(VARIABLE_SCALE_MIN, ((DecimalType) type).scale()));
+      return DecimalType.SYSTEM_DEFAULT();
     } else if (value instanceof Double || value instanceof Float) {
       return DataTypes.DoubleType;
     } else if (type instanceof IntegralType || value instanceof Boolean) {

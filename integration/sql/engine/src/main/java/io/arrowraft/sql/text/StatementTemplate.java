@@ -42,8 +42,11 @@ public record StatementTemplate(
    * A value that was taken out of the statement.
    *
    * @param literal the tokens of the literal; empty for a placeholder or a variable
+   * @param decimalOperand whether it is a placeholder or a variable that MySQL's arithmetic treats
+   *     as a {@code DECIMAL(65,30)}
    */
-  public record Parameter(SqlValue value, Position position, List<Token> literal) {}
+  public record Parameter(
+      SqlValue value, Position position, List<Token> literal, boolean decimalOperand) {}
 
   /**
    * Returns the template of a statement. An {@code INSERT} of several rows has one template for

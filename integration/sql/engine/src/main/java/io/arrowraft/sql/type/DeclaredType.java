@@ -38,6 +38,9 @@ public record DeclaredType(
 
   public static final int CHARACTER_BYTES_MAX = 4;
 
+  /** A wide decimal gives up fractional digits to keep this many integer digits. */
+  private static final int INTEGER_DIGITS_KEPT = 20;
+
   private static final String UNSIGNED = " unsigned";
   private static final String ZEROFILL = " zerofill";
   private static final String METADATA_KEY = "mysql.type";
@@ -97,7 +100,11 @@ public record DeclaredType(
 
   /** Returns the metadata for a column's attribute, if expressions depend on this type. */
   public Optional<Metadata> metadata() {
-    return hasMembers() || display().isPresent() || isUnsignedInteger() || timePrecision() != null
+    return hasMembers()
+            || display().isPresent()
+            || isUnsignedInteger()
+            || isWideDecimal()
+            || timePrecision() != null
         ? Optional.of(toMetadata())
         : Optional.empty();
   }
@@ -161,6 +168,18 @@ public record DeclaredType(
         + (zerofill ? ZEROFILL : "");
   }
 
+  /** Returns whether this is a {@code DECIMAL} with more digits than its stored type. */
+  public boolean isWideDecimal() {
+    return name.equals("decimal") && precision() > DecimalType.MAX_PRECISION();
+  }
+
+  /** Returns the type that stores a decimal: {@code DECIMAL(38,18)} for {@code DECIMAL(65,30)}. */
+  public static DecimalType storedDecimal(int precision, int scale) {
+    int stored = Math.min(precision, DecimalType.MAX_PRECISION());
+    int integerDigits = Math.min(precision - scale, INTEGER_DIGITS_KEPT);
+    return new DecimalType(stored, Math.min(scale, stored - integerDigits));
+  }
+
   /** Returns the Spark type that stores the values, or empty if this is not a supported type. */
   public Optional<DataType> sparkType() {
     return Optional.ofNullable(
@@ -172,7 +191,7 @@ public record DeclaredType(
           case "bigint" -> DataTypes.LongType;
           case "year" -> DataTypes.ShortType;
           case "bit" -> argument(0, 1) == 1 ? DataTypes.BooleanType : DataTypes.LongType;
-          case "decimal" -> DataTypes.createDecimalType(argument(0, 10), argument(1, 0));
+          case "decimal" -> storedDecimal(argument(0, 10), argument(1, 0));
           case "float" -> DataTypes.FloatType;
           case "double" -> DataTypes.DoubleType;
           // MySQL returns CHAR values without padding, unlike Spark.
@@ -328,7 +347,7 @@ public record DeclaredType(
   /** Returns how numbers are printed, unless they have their usual form. */
   public Optional<NumberDisplay> display() {
     boolean padded = zerofill || name.equals("year");
-    boolean rounded = isFloating() && scale() != null;
+    boolean rounded = isFloating() ? scale() != null : zerofill && isWideDecimal();
     return padded || rounded
         ? Optional.of(new NumberDisplay(rounded ? scale() : -1, padded ? width() : 0))
         : Optional.empty();

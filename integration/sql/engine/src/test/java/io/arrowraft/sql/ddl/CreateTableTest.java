@@ -161,7 +161,6 @@ class CreateTableTest {
         "CREATE TABLE t (a INT) /*!50100 PARTITION BY LIST (a) (PARTITION p VALUES IN (1)) */",
         "CREATE TABLE t (a INT) ENGINE = BLACKHOLE",
         "CREATE TABLE t (a GEOMETRY)",
-        "CREATE TABLE t (a DECIMAL(65, 30))",
         "CREATE TABLE t (a TEXT, FULLTEXT KEY (a))",
         "CREATE TABLE t (a TEXT, PRIMARY KEY (a(10)))",
         "CREATE TABLE t (a INT, KEY ((a + 1)))",

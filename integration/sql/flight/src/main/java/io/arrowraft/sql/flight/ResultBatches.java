@@ -3,6 +3,7 @@ package io.arrowraft.sql.flight;
 import io.arrowraft.sql.result.ArrowBatches;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.route.WideRows;
 import io.micrometer.core.instrument.Counter;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -47,7 +48,8 @@ final class ResultBatches implements AutoCloseable {
   private ArrowWriter writer;
 
   ResultBatches(QueryResult result, Schema schema, ZoneId zone, FlightResources resources) {
-    this.result = result;
+    this.result =
+        new QueryResult(result.columns(), WideRows.narrowed(result.columns(), result.rows()));
     this.schema = schema;
     this.zone = zone;
     this.allocator = resources.allocator();

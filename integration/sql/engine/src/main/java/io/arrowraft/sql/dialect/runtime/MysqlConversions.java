@@ -51,7 +51,7 @@ public final class MysqlConversions {
   }
 
   /** Returns the number at the start of a string, or 0. */
-  private static BigDecimal prefix(UTF8String value, String type, int severity) {
+  static BigDecimal prefix(UTF8String value, String type, int severity) {
     String text = value.toString();
     Matcher match = NUMBER.matcher(text);
     boolean found = match.lookingAt();
@@ -88,7 +88,7 @@ public final class MysqlConversions {
     return Decimal.apply(number.min(largest).max(largest.negate()), precision, scale);
   }
 
-  private static BigDecimal largest(int precision, int scale) {
+  static BigDecimal largest(int precision, int scale) {
     return new BigDecimal(BigInteger.TEN.pow(precision).subtract(BigInteger.ONE), scale);
   }
 

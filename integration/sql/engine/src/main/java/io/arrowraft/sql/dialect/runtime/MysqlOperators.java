@@ -14,7 +14,7 @@ public final class MysqlOperators {
 
   private MysqlOperators() {}
 
-  private static <T> T unlessZero(T value, boolean zero, int severity) {
+  static <T> T unlessZero(T value, boolean zero, int severity) {
     if (zero) {
       Warnings.report(severity, SqlError.DIVISION_BY_ZERO, "Division by 0");
     }

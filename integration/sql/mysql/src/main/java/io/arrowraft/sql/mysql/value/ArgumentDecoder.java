@@ -110,7 +110,10 @@ public final class ArgumentDecoder {
     }
   }
 
-  private static SqlValue decimal(BigDecimal value) {
+  private static SqlValue decimal(BigDecimal given) {
+    // A value that was read from a DECIMAL(65,30) has 30 fractional digits, mostly zeros.
+    BigDecimal value =
+        given.precision() > DecimalType.MAX_PRECISION() ? given.stripTrailingZeros() : given;
     int scale = Math.max(0, value.scale());
     long precision = Math.max(0, (long) value.precision() - value.scale()) + scale;
     if (precision > DecimalType.MAX_PRECISION()) {
@@ -123,7 +126,7 @@ public final class ArgumentDecoder {
 
   private static SqlException tooManyDigits(String value) {
     return SqlError.OUT_OF_RANGE.exception(
-        "The argument %s has more than 38 digits. Round it, or send it as a double.", value);
+        "The argument %s has more than 38 digits. Round it, or send it as a string.", value);
   }
 
   /** Reads a date and an optional time, fraction and offset, depending on the length. */

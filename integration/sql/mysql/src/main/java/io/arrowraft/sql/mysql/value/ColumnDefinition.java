@@ -10,6 +10,7 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -168,6 +169,11 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
   private static ColumnDefinition derive(ResultColumn result) {
     ColumnDefinition definition = of(result.type()).withFlags(result.nullable() ? 0 : NOT_NULL);
     if (result.source().isEmpty()) {
+      if (result.wide() || (result.type() instanceof DecimalType && result.fractionDigits() > 0)) {
+        return number(
+                DeclaredType.named("decimal", MysqlDecimals.PRECISION_MAX, result.fractionDigits()))
+            .withFlags(definition.flags);
+      }
       return result.unsigned() ? definition.unsigned("bigint") : definition;
     }
     TableSchema table = result.source().get().table();
@@ -232,7 +238,9 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
         (type == FieldType.FLOAT || type == FieldType.DOUBLE) && decimals < FLOATING_DECIMALS;
     boolean padded = (flags & ZEROFILL) != 0;
     return rounded || padded
-        ? Optional.of(new NumberDisplay(rounded ? decimals : -1, padded ? (int) length : 0))
+        ? Optional.of(
+            new NumberDisplay(
+                rounded || type == FieldType.NEWDECIMAL ? decimals : -1, padded ? (int) length : 0))
         : Optional.empty();
   }
 

@@ -8,6 +8,7 @@ import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.type.NumberDisplay;
 import io.arrowraft.table.ZeroDates;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -118,7 +119,8 @@ public final class RowEncoder {
               ? (row, i, out) -> out.integer(Double.doubleToLongBits(row.getDouble(i)), 8)
               : (row, i, out) -> ascii(TextFormats.floatingPoint(row.getDouble(i)), out);
       case FieldType.BIT -> bits(type, (int) definition.length());
-      case FieldType.NEWDECIMAL -> decimal((DecimalType) type);
+      case FieldType.NEWDECIMAL ->
+          decimal((DecimalType) type, column.wide() ? 0 : definition.decimals());
       case FieldType.DATE -> (row, i, out) -> date(LocalDate.ofEpochDay(row.getInt(i)), out);
       case FieldType.DATETIME -> dateTime(ZoneOffset.UTC, digits);
       case FieldType.TIMESTAMP -> dateTime(zone, digits);
@@ -144,7 +146,7 @@ public final class RowEncoder {
     if (type instanceof DecimalType wide) {
       return binary
           ? (row, i, out) -> out.integer(decimalAt(row, i, wide).longValue(), width)
-          : decimal(wide);
+          : decimal(wide, 0);
     } else if (type instanceof IntegerType) {
       return (row, i, out) -> integer(row.getInt(i), width, unsigned, out);
     } else if (type instanceof LongType) {
@@ -182,13 +184,13 @@ public final class RowEncoder {
     };
   }
 
-  private static ValueEncoder decimal(DecimalType type) {
-    return (row, i, out) -> ascii(decimalAt(row, i, type).toPlainString(), out);
+  private static ValueEncoder decimal(DecimalType type, int scaleMin) {
+    return (row, i, out) ->
+        ascii(MysqlDecimals.padded(decimalAt(row, i, type), scaleMin).toPlainString(), out);
   }
 
   private static BigDecimal decimalAt(InternalRow row, int column, DecimalType type) {
-    BigDecimal value = row.getDecimal(column, type.precision(), type.scale()).toJavaBigDecimal();
-    return value.scale() < type.scale() ? value.setScale(type.scale()) : value;
+    return row.getDecimal(column, type.precision(), type.scale()).toJavaBigDecimal();
   }
 
   private void date(LocalDate value, PacketWriter out) {
