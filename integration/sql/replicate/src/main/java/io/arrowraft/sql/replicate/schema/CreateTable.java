@@ -6,6 +6,7 @@ import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.sql.text.SqlText;
 import io.arrowraft.sql.text.Token;
 import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** The source's {@code CREATE TABLE}, adapted to the types and collations that exist here. */
 final class CreateTable {
-  private static final int DECIMAL_DIGITS_MAX = 38;
+
   private static final Set<String> GEOMETRIES =
       Set.of(
           "GEOMETRY POINT LINESTRING POLYGON MULTIPOINT MULTILINESTRING MULTIPOLYGON GEOMETRYCOLLECTION GEOMCOLLECTION"
@@ -196,6 +197,7 @@ final class CreateTable {
     if (element.isColumn()) {
       Token name = in.next();
       sql.add(element.sql(name));
+      noteWideDecimal(name.text(), in);
       replaceType(name.text(), in).ifPresent(sql::add);
     }
     while (!in.atEnd()) {
@@ -218,6 +220,20 @@ final class CreateTable {
     return sql + (element.isColumn() ? defaultCollation(withoutExpressions(element)) : "");
   }
 
+  private void noteWideDecimal(String column, TokenCursor in) {
+    if (!in.at("DECIMAL", "(")) {
+      return;
+    }
+    DeclaredType type =
+        DeclaredType.named(
+            "decimal", in.peek(2).text(), in.peek(3).is(",") ? in.peek(4).text() : 0);
+    if (type.isWideDecimal()) {
+      notes.add(
+          "Column %s holds only the values of a %s."
+              .formatted(column, type.sparkType().orElseThrow().sql()));
+    }
+  }
+
   private Optional<String> replaceType(String column, TokenCursor in) {
     String type;
     if (widened.contains(column)) {
@@ -229,11 +245,6 @@ final class CreateTable {
       type = "longblob";
       notes.add(
           "Column %s is a LONGBLOB with the SRID and the WKB of each geometry.".formatted(column));
-    } else if (in.at("DECIMAL", "(") && Integer.parseInt(in.peek(2).text()) > DECIMAL_DIGITS_MAX) {
-      type = "varchar(67)";
-      notes.add(
-          "Column %s is a VARCHAR(67), because a DECIMAL has at most %d digits."
-              .formatted(column, DECIMAL_DIGITS_MAX));
     } else {
       return Optional.empty();
     }
@@ -242,11 +253,7 @@ final class CreateTable {
       in.parenthesized();
     }
     in.accept("UNSIGNED");
-    if (in.accept("ZEROFILL") && type.startsWith("varchar")) {
-      throw new TableException(
-          "column %s has more than %d digits and ZEROFILL. Remove ZEROFILL",
-          column, DECIMAL_DIGITS_MAX);
-    }
+    in.accept("ZEROFILL");
     return Optional.of(type);
   }
 }

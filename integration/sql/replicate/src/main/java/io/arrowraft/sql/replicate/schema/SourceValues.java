@@ -9,6 +9,7 @@ import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.ZeroDates;
+import io.arrowraft.table.evaluation.MysqlDecimals;
 import io.arrowraft.table.evaluation.RowRules;
 import java.math.BigDecimal;
 import java.sql.ResultSet;
@@ -90,6 +91,12 @@ public final class SourceValues {
     Object canonical(Object value) {
       if (value == null && !column.nullable()) {
         throw new TableException("column %s is NULL", column.name());
+      } else if (value instanceof BigDecimal number
+          && column.type() instanceof DataType.Decimal stored
+          && !MysqlDecimals.fits(number, stored.precision(), stored.scale())) {
+        throw new TableException(
+            "column %s has the value %s, which does not fit the replica's %s. Update it, or give the column 38 digits and another scale",
+            column.name(), number.toPlainString(), stored.sql());
       }
       return value == null ? null : ColumnValue.canonical(column.name(), column.declared(), value);
     }
@@ -166,8 +173,7 @@ public final class SourceValues {
                     : bits);
       } else if (value instanceof BitSet bits) {
         return integer(bits.isEmpty() ? 0 : bits.toLongArray()[0]);
-      } else if (value instanceof BigDecimal number && kind() == DataType.Kind.STRING) {
-        return number.toPlainString();
+
       } else if (value instanceof byte[] bytes) {
         return switch (kind()) {
           case STRING -> decoder.apply(bytes);
