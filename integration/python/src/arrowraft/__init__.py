@@ -9,7 +9,7 @@ Through an SQL server, which needs neither Java nor PySpark:
 Through Spark:
 
 >>> spark = arrowraft.session("127.0.0.1:2379")
->>> spark.table("tpch.nation").show()
+>>> spark.read.format("tikv").load("tpch.nation").show()
 """
 
 from arrowraft.connection import connect, sqlstate

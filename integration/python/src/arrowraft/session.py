@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from arrowraft import spark_connect
 from arrowraft.requirements import require_java, require_pyspark
 
 if TYPE_CHECKING:
@@ -13,6 +14,8 @@ if TYPE_CHECKING:
 
 CATALOG = "tikv"
 CATALOG_CLASS = "io.arrowraft.spark.TikvCatalog"
+# The error conditions of Spark 4.3 and of earlier versions.
+CLASS_NOT_FOUND = ("CANNOT_LOAD_CATALOG.PLUGIN_CLASS_NOT_FOUND", "_LEGACY_ERROR_TEMP_2215")
 
 
 def connector_jar() -> Path:
@@ -30,6 +33,9 @@ def session(
 
     The cluster becomes the current catalog, so `spark.table("tpch.nation")` reads one of its
     tables. Tables of other catalogs need their fully qualified names.
+
+    A Spark Connect client uses its active session, or the server in `spark.remote` or
+    `$SPARK_REMOTE`. That server must have been started with the connector jar.
 
     Parameters
     ----------
@@ -61,17 +67,37 @@ def session(
         catalog[f"spark.sql.catalog.{CATALOG}.{name}"] = _to_string(value)
     catalog[f"spark.sql.catalog.{CATALOG}"] = CATALOG_CLASS
 
-    spark = _running_session()
+    settings = {name: _to_string(value) for name, value in (config or {}).items()}
+    spark = _running_session(settings)
     if spark is None:
-        spark = _start_session({name: _to_string(value) for name, value in (config or {}).items()})
+        spark = _start_session(settings)
     elif _catalog_settings(spark) not in ({}, catalog):
         # A session caches its catalogs, so different catalog settings require a new session.
-        spark = spark.newSession()
+        spark = _new_session(spark)
     for name, value in catalog.items():
         spark.conf.set(name, value)
-    # USE reads this session's settings, whereas setCurrentCatalog reads the active session's.
-    spark.sql(f"USE {CATALOG}")
+    _use_catalog(spark)
     return spark
+
+
+def _new_session(spark: SparkSession) -> SparkSession:
+    return spark_connect.new_session(spark) if spark_connect.is_client(spark) else spark.newSession()
+
+
+def _use_catalog(spark: SparkSession) -> None:
+    from pyspark.errors import PySparkException
+
+    try:
+        # USE reads this session's settings, whereas setCurrentCatalog reads the active session's.
+        spark.sql(f"USE {CATALOG}")
+    except PySparkException as error:
+        if error.getCondition() not in CLASS_NOT_FOUND:
+            raise
+        # Uploading the jar is not enough: Spark loads its extensions only when a session starts.
+        raise RuntimeError(
+            f"The Spark Connect server does not have the connector jar. Copy {connector_jar()} "
+            f"to the server, and restart it with: start-connect-server.sh --jars {connector_jar().name}"
+        ) from None
 
 
 def _to_string(value: Any) -> str:
@@ -88,8 +114,12 @@ def _catalog_settings(spark: SparkSession) -> dict[str, str]:
     }
 
 
-def _running_session() -> SparkSession | None:
+def _running_session(config: dict[str, str]) -> SparkSession | None:
     """Returns the running session, if any. Raises `RuntimeError` if it lacks the connector."""
+    remote = spark_connect.running_session()
+    if remote is not None or spark_connect.server_url(config):
+        return remote
+
     from pyspark import SparkContext
     from pyspark.sql import SparkSession
 
@@ -121,8 +151,12 @@ def _has_connector() -> bool:
 
 
 def _start_session(config: dict[str, str]) -> SparkSession:
-    from pyspark import SparkContext
     from pyspark.sql import SparkSession
+
+    if url := spark_connect.server_url(config):
+        return SparkSession.builder.config(map={**config, "spark.remote": url}).getOrCreate()
+
+    from pyspark import SparkContext  # pyspark-client does not have this class.
 
     if SparkContext._gateway is None:
         require_java()
