@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A multi-region table with an indexed column of each type, and a generator of random queries for
@@ -34,7 +36,7 @@ final class RandomIndexedTable {
    */
   private record Domain(String name, DataType type, List<?> stored, String queried) {}
 
-  private static final List<Domain> DOMAINS =
+  private static final List<Domain> SPARK_DOMAINS =
       List.of(
           new Domain("bo", DataType.BOOLEAN, List.of(true, false), "true|false"),
           new Domain("ti", DataType.TINYINT, List.of(-128, -1, 0, 127), "-128Y|-1Y|1Y|127Y"),
@@ -90,6 +92,9 @@ final class RandomIndexedTable {
               List.of(LocalDate.of(1500, 1, 1).atStartOfDay(), LocalDate.EPOCH.atStartOfDay()),
               "TIMESTAMP_NTZ'1500-01-01'|TIMESTAMP_NTZ'1970-01-01'"));
 
+  private static final List<Domain> MYSQL_DOMAINS =
+      MysqlTestColumn.INDEXABLE.stream().map(RandomIndexedTable::domainOf).toList();
+
   /**
    * A query and the index through which to run it.
    *
@@ -99,17 +104,25 @@ final class RandomIndexedTable {
 
   private final SplittableRandom random;
   private final boolean keyed;
+  private final List<String> key;
+  private final List<Domain> domains;
 
+  /** Creates the table. It has MySQL's types if its key contains a {@link MysqlTestColumn}. */
   RandomIndexedTable(AsyncClient client, String name, long seed, String... primaryKey) {
     random = new SplittableRandom(seed);
     keyed = primaryKey.length > 0;
+    key = List.of(primaryKey);
+    domains =
+        MYSQL_DOMAINS.stream().map(Domain::name).anyMatch(key::contains)
+            ? MYSQL_DOMAINS
+            : SPARK_DOMAINS;
     var definition =
         TableDefinition.named(name)
             .required("id", DataType.INTEGER)
             .required("k", DataType.STRING)
             .column("u", DataType.INTEGER);
-    DOMAINS.forEach(domain -> definition.column(domain.name(), domain.type()));
-    for (int i = 0; i < DOMAINS.size(); i++) {
+    domains.forEach(domain -> definition.column(domain.name(), domain.type()));
+    for (int i = 0; i < domains.size(); i++) {
       definition.index("plain" + i, domain(i).name(), domain(i + 1).name());
       definition.uniqueIndex("unique" + i, domain(i).name(), domain(i + 1).name(), "u");
     }
@@ -117,7 +130,9 @@ final class RandomIndexedTable {
       definition.primaryKey(primaryKey);
     }
     TableHandle table =
-        client.tables().handle(client.await(client.tables().createTable(definition.build())));
+        client
+            .tables()
+            .handle(client.await(client.tables().createTable(MysqlTestColumn.declare(definition))));
     client.await(
         table
             .bulk()
@@ -129,7 +144,9 @@ final class RandomIndexedTable {
     Set<Bytes> splits = new TreeSet<>();
     for (KeyRange range :
         List.of(
-            TableKeys.tableRange(id), TableKeys.indexRange(id, 5), TableKeys.indexRange(id, 16))) {
+            TableKeys.tableRange(id),
+            TableKeys.indexRange(id, 5),
+            TableKeys.indexRange(id, domains.size() + 4))) {
       var pairs =
           client
               .await(client.await(client.snapshot()).scan(range.start(), range.end(), ROWS))
@@ -140,14 +157,23 @@ final class RandomIndexedTable {
     client.await(client.split(KeySpace.TRANSACTIONAL, List.copyOf(splits)));
   }
 
-  private static Domain domain(int number) {
-    return DOMAINS.get(number % DOMAINS.size());
+  private static Domain domainOf(MysqlTestColumn column) {
+    String literals =
+        column.samples().stream().map(JdbcMapping::read).collect(Collectors.joining("|"));
+    return new Domain(column.columnName(), column.storedType(), column.samples(), literals);
+  }
+
+  private Domain domain(int number) {
+    return domains.get(number % domains.size());
   }
 
   private Object[] values(int row) {
     List<Object> values = new ArrayList<>(List.of(row - 20, "key " + "x".repeat(row % 7)));
     values.add(row % 5 == 0 ? null : row);
-    DOMAINS.forEach(domain -> values.add(random.nextInt(5) == 0 ? null : pick(domain.stored())));
+    for (Domain domain : domains) {
+      boolean isNull = random.nextInt(5) == 0 && !key.contains(domain.name());
+      values.add(isNull ? null : pick(domain.stored()));
+    }
     return values.toArray();
   }
 
@@ -161,7 +187,7 @@ final class RandomIndexedTable {
                 List.of(
                     "",
                     " AND " + condition(second),
-                    " AND " + condition(pick(DOMAINS)),
+                    " AND " + condition(pick(domains)),
                     " AND id > 255",
                     " OR " + condition(first),
                     " AND " + condition(second) + " OR " + condition(first)));
@@ -174,12 +200,28 @@ final class RandomIndexedTable {
               "SELECT k, " + columns + " FROM %s WHERE " + where + " ORDER BY id DESC LIMIT 5";
           default -> "SELECT " + columns + (keyed ? "" : ", _row_id") + " FROM %s WHERE " + where;
         };
-    return new Query(pick(List.of("plain", "unique")) + number % DOMAINS.size(), sql);
+    return new Query(pick(List.of("plain", "unique")) + number % domains.size(), sql);
+  }
+
+  /**
+   * Returns queries that can use the ranges, order or uniqueness of a key that starts with one of
+   * MySQL's columns. All three differ between the stored values and those in Spark.
+   */
+  List<Query> keyQueries() {
+    Domain first = domainOf(MysqlTestColumn.named(key.get(0)).orElseThrow());
+    return Stream.of(
+            "SELECT @, id FROM %s WHERE " + condition(first),
+            "SELECT @, id FROM %s ORDER BY @, id LIMIT " + random.nextInt(1, ROWS),
+            "SELECT @, count(*) FROM %s GROUP BY @",
+            "SELECT min(@), max(@), count(@) FROM %s",
+            "SELECT id, rank() OVER (PARTITION BY @ ORDER BY id) FROM %s")
+        .map(sql -> new Query("none", sql.replace("@", first.name())))
+        .toList();
   }
 
   private String condition(Domain domain) {
     List<String> literals = List.of(domain.queried().split("[|]", -1));
-    if (domain.type().equals(DataType.STRING) && random.nextInt(3) == 0) {
+    if (domain.stored().get(0) instanceof String && random.nextInt(3) == 0) {
       return "startswith(" + domain.name() + ", " + pick(literals) + ")";
     }
     return domain.name()

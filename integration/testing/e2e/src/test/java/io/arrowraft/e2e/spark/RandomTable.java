@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -83,7 +84,10 @@ final class RandomTable {
   private final List<Field> fields = new ArrayList<>();
   private final List<Field> inStruct = new ArrayList<>();
 
-  RandomTable(String name, RandomGenerator random) {
+  /**
+   * @param mysql whether each {@link MysqlTestColumn} replaces the columns of its family
+   */
+  RandomTable(String name, RandomGenerator random, boolean mysql) {
     this.name = name;
     for (Family family : Family.values()) {
       for (int number = 0; number < 2; number++) {
@@ -96,6 +100,18 @@ final class RandomTable {
               family,
               type(family, random.nextInt(2), random),
               0.1));
+    }
+    if (mysql) {
+      MysqlTestColumn.ALL.forEach(
+          column -> fields.removeIf(field -> field.family() == column.family()));
+      for (MysqlTestColumn column : MysqlTestColumn.ALL) {
+        fields.add(
+            new Field(
+                column.columnName(),
+                column.family(),
+                column.storedType(),
+                pick(List.of(0.0, 0.1), random)));
+      }
     }
   }
 
@@ -138,7 +154,8 @@ final class RandomTable {
             inStruct.stream()
                 .map(field -> DataType.field(nameInStruct(field), field.type()))
                 .toList());
-    return table.column("s", DataType.struct(DataType.field("t", inner))).primaryKey("id").build();
+    return MysqlTestColumn.declare(
+        table.column("s", DataType.struct(DataType.field("t", inner))).primaryKey("id"));
   }
 
   Object[] row(long id, RandomGenerator random) {
@@ -161,6 +178,10 @@ final class RandomTable {
   }
 
   private static Object value(Field field, RandomGenerator random) {
+    Optional<MysqlTestColumn> mysql = MysqlTestColumn.named(field.name());
+    if (mysql.isPresent()) {
+      return pick(mysql.get().samples(), random);
+    }
     boolean edge = random.nextInt(3) == 0;
     DataType type = field.type();
     return switch (field.family()) {

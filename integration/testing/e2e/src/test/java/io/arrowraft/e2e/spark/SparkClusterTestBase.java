@@ -24,8 +24,13 @@ abstract class SparkClusterTestBase extends JavaDataFrameSuiteBase {
       Map.of(
           "pushdown.filters", "false", "pushdown.aggregates", "false", "pushdown.limit", "false");
 
-  static final List<TestTable> TABLES =
-      Stream.concat(Tpch.tables().stream(), EdgeCases.tables().stream()).toList();
+  /** Generating TPC-H takes seconds, which tests that only call the static methods do not need. */
+  static final class Tables {
+    static final List<TestTable> ALL =
+        Stream.concat(Tpch.tables().stream(), EdgeCases.tables().stream()).toList();
+
+    private Tables() {}
+  }
 
   private SharedTestCluster cluster;
 
@@ -50,7 +55,8 @@ abstract class SparkClusterTestBase extends JavaDataFrameSuiteBase {
   }
 
   static void loadTables(SharedTestCluster cluster) {
-    cluster.prepareOnce("test tables", () -> TABLES.forEach(table -> table.load(cluster.client())));
+    cluster.prepareOnce(
+        "test tables", () -> Tables.ALL.forEach(table -> table.load(cluster.client())));
   }
 
   SharedTestCluster cluster() {
@@ -80,7 +86,7 @@ abstract class SparkClusterTestBase extends JavaDataFrameSuiteBase {
 
   /** Registers each table from {@code source} as a temporary view under its unqualified name. */
   void viewsOf(Function<TestTable, Dataset<Row>> source) {
-    TABLES.forEach(table -> source.apply(table).createOrReplaceTempView(table.view()));
+    Tables.ALL.forEach(table -> source.apply(table).createOrReplaceTempView(table.view()));
   }
 
   void viewsOfCluster(Map<String, String> options) {

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks that random queries on random tables return the same results whether the stores or Spark
- * evaluate them, while rows change concurrently. Choose another seed with {@code
- * -Ddifferential.seed=7}.
+ * evaluate them, while rows change concurrently. Every second table has MySQL's collation and
+ * types. Choose another seed with {@code -Ddifferential.seed=7}.
  */
 class SparkDifferentialIT extends ParquetComparisonTestBase {
   private static final long SEED = Long.getLong("differential.seed", 1);
@@ -85,8 +85,7 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
 
   @Test
   void storesComputeEachFunctionAndAggregateAsSparkDoes() {
-    List<Query> all = new ArrayList<>(RandomQueries.FORMS.stream().map(queries::of).toList());
-    RandomQueries.AGGREGATES.forEach(aggregate -> all.add(queries.ofAggregate(aggregate)));
+    List<Query> all = eachFunctionAndAggregate();
     List<String> left = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       // In ANSI mode some queries fail, and some are not pushed down because they could fail.
@@ -105,6 +104,27 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
   @Test
   void randomQueriesReturnSameResultsWithAndWithoutPushdown() {
     compareUntilEachHas(3, Operator.values());
+    assertThat(tables).as("tables, of which the second has MySQL's types").isGreaterThan(1);
+  }
+
+  @Test
+  @Tag("nightly")
+  void eachFunctionAndAggregateOfMysqlColumnsHasSameResultWithAndWithoutPushdown() {
+    newTable();
+    awaitChunks(fromColumns, name());
+    List<Query> all = eachFunctionAndAggregate();
+    int pushed = 0;
+    for (int i = 0; i < all.size(); i++) {
+      pushed += compare(all.get(i), Mode.number(i)) ? 1 : 0;
+    }
+    assertThat(differences).as("seed %d", SEED).isEmpty();
+    assertThat(pushed).as("queries that were pushed down").isGreaterThan(all.size() / 2);
+  }
+
+  private List<Query> eachFunctionAndAggregate() {
+    List<Query> all = new ArrayList<>(RandomQueries.FORMS.stream().map(queries::of).toList());
+    RandomQueries.AGGREGATES.forEach(aggregate -> all.add(queries.ofAggregate(aggregate)));
+    return all;
   }
 
   @Test
@@ -184,12 +204,13 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
 
   private void compareUntilEachHas(int wanted, Operator... operators) {
     int generated = 0;
+    int queriesOfTable = Math.min(QUERIES_OF_A_TABLE, 6 * wanted);
     for (Operator operator : operators) {
       for (int number = 0; fewest(operator) < wanted && differences.size() < 10; number++) {
         assertThat(number)
             .as("queries generated to reach %s", executed)
             .isLessThan(100 + 20 * wanted);
-        if (++generated % QUERIES_OF_A_TABLE == 0) {
+        if (++generated % queriesOfTable == 0) {
           newTable();
           awaitChunks(fromColumns, name());
         }
@@ -215,7 +236,7 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
 
   private void newTable() {
     tables++;
-    table = new RandomTable(NAMESPACE + "." + name(), random);
+    table = new RandomTable(NAMESPACE + "." + name(), random, /* mysql= */ tables % 2 == 0);
     queries = new RandomQueries(table, random);
     handle =
         client().tables().handle(client().await(client().tables().createTable(table.definition())));

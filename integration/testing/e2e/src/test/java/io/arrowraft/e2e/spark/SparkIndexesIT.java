@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.arrowraft.e2e.ConditionPoller;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,9 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
   Stream<DynamicTest> indexesAndStatistics() {
     return runConcurrently(
         dynamicTest("index scans return the same rows as table scans", () -> compare(1, 12)),
+        dynamicTest(
+            "keys and indexes with MySQL's types return the rows of a copy",
+            () -> compareMysql(1, 2, 4)),
         dynamicTest("chooses access paths by cost and joins by statistics", this::chooseByCost),
         dynamicTest(
             "uses an index only at timestamps at which it is public",
@@ -40,6 +44,38 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
   @Tag("nightly")
   void randomIndexScansMatchTableScansInLongRun() {
     compare(Long.getLong("seed", 2), Integer.getInteger("queries", 300));
+  }
+
+  @Test
+  @Tag("nightly")
+  void mysqlKeysAndIndexesReturnRowsOfCopyInLongRun() {
+    compareMysql(
+        Long.getLong("seed", 2),
+        MysqlTestColumn.INDEXABLE.size(),
+        Integer.getInteger("queries", 64));
+  }
+
+  private void compareMysql(long seed, int tables, int queriesOfTable) {
+    SparkSession session = ((org.apache.spark.sql.classic.SparkSession) spark()).cloneSession();
+    JdbcMapping.configure(session);
+    for (int number = 0; number < tables; number++) {
+      String key = MysqlTestColumn.INDEXABLE.get(number).columnName();
+      String table = name + "_" + key;
+      RandomIndexedTable random = new RandomIndexedTable(client, table, seed + number, key, "id");
+      Dataset<Row> all = session.table("c." + table);
+      session.createDataFrame(all.collectAsList(), all.schema()).createOrReplaceTempView("copy");
+      List<RandomIndexedTable.Query> queries = new ArrayList<>(random.keyQueries());
+      for (int i = 0; i < queriesOfTable; i++) {
+        queries.add(random.query(number * queriesOfTable + i));
+      }
+      for (RandomIndexedTable.Query query : queries) {
+        String sql =
+            query.sql().formatted("c." + table + " WITH (index = '" + query.index() + "')");
+        assertThat(exactly(session.sql(sql)))
+            .as("seed %d: %s", seed, sql)
+            .containsExactlyElementsOf(exactly(session.sql(query.sql().formatted("copy"))));
+      }
+    }
   }
 
   private void compare(long seed, int queries) {

@@ -203,7 +203,7 @@ class SparkPlansIT extends SparkClusterTestBase {
   }
 
   private static long rowsOf(String view) {
-    return TABLES.stream()
+    return Tables.ALL.stream()
         .filter(table -> table.view().equals(view))
         .findFirst()
         .orElseThrow()

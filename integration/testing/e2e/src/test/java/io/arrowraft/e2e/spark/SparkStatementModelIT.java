@@ -2,6 +2,7 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.arrowraft.catalog.row.RowPage;
@@ -14,11 +15,13 @@ import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.row.TableKeys;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -32,7 +35,8 @@ import org.junit.jupiter.api.TestFactory;
  * Runs generated statements on the cluster and on {@link ModelTable}, and compares rows, index
  * entries and errors after each. A seed determines the table, the settings and the statements. A
  * third of the statements run after their table or their source was cached and another client has
- * made that cache stale. System properties: {@code statements.seed} (the first), {@code
+ * made that cache stale. Tables with MySQL's types have their own model, {@link
+ * MysqlStatementModel}. System properties: {@code statements.seed} (the first), {@code
  * statements.seeds} and {@code statements.count} (for each seed).
  */
 class SparkStatementModelIT extends ConcurrentCasesTestBase {
@@ -46,16 +50,28 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
 
   @TestFactory
   Stream<DynamicTest> statementsMatchTheModel() {
-    return seeds(1, KINDS, 8);
+    return seeds(1, KINDS, 8, this::run);
   }
 
   @TestFactory
   @Tag("nightly")
   Stream<DynamicTest> statementsMatchTheModelInLongRun() {
-    return seeds(1_000, 4 * KINDS, 60);
+    return seeds(1_000, 4 * KINDS, 60, this::run);
   }
 
-  private Stream<DynamicTest> seeds(long defaultFirst, int defaultSeeds, int defaultCount) {
+  @TestFactory
+  Stream<DynamicTest> statementsOnMysqlTypesMatchTheModel() {
+    return seeds(0, 3, 6, this::runOnMysqlTypes);
+  }
+
+  @TestFactory
+  @Tag("nightly")
+  Stream<DynamicTest> statementsOnMysqlTypesMatchTheModelInLongRun() {
+    return seeds(1_000, 2 * MysqlTestColumn.INDEXABLE.size(), 24, this::runOnMysqlTypes);
+  }
+
+  private Stream<DynamicTest> seeds(
+      long defaultFirst, int defaultSeeds, int defaultCount, BiConsumer<Long, Integer> run) {
     long first = Long.getLong("statements.seed", defaultFirst);
     long end = first + Integer.getInteger("statements.seeds", defaultSeeds);
     int count = Integer.getInteger("statements.count", defaultCount);
@@ -64,7 +80,8 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
             from ->
                 runConcurrently(
                     LongStream.range(from, Math.min(end, from + KINDS))
-                        .mapToObj(seed -> dynamicTest("seed " + seed, () -> run(seed, count)))
+                        .mapToObj(
+                            seed -> dynamicTest("seed " + seed, () -> run.accept(seed, count)))
                         .toArray(DynamicTest[]::new)));
   }
 
@@ -127,6 +144,34 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
     }
   }
 
+  private void runOnMysqlTypes(long seed, int count) {
+    RandomGenerator random = new SplittableRandom(seed);
+    List<MysqlTestColumn> keys = MysqlTestColumn.INDEXABLE;
+    MysqlStatementModel model =
+        new MysqlStatementModel(random, keys.get(Math.floorMod(seed, keys.size())));
+    String table = name + "_" + Long.toUnsignedString(seed);
+    TableHandle handle =
+        client.tables().handle(client.await(client.tables().createTable(model.definition(table))));
+    client.await(client.retrying(transaction -> handle.insertAll(transaction, model.rows())));
+    SparkSession session = ((SparkSession) spark()).cloneSession();
+    JdbcMapping.configure(session);
+    for (int step = 0; step < count; step++) {
+      settings(random).forEach(session.conf()::set);
+      String sql = model.next(step).replace("$t", (random.nextBoolean() ? "c." : "x.") + table);
+      String context =
+          "-Dstatements.seed=%d -Dstatements.seeds=1 -Dstatements.count=%d%n%s%n"
+              .formatted(seed, step + 1, sql);
+      assertDoesNotThrow(() -> session.sql(sql), context);
+      assertStored(handle, model, context);
+    }
+    assertThat(session.table("c." + table).collectAsList())
+        .map(JdbcMapping::literals)
+        .containsExactlyInAnyOrderElementsOf(
+            model.rows().stream()
+                .map(row -> row.values().stream().map(JdbcMapping::read).toList())
+                .toList());
+  }
+
   private void apply(String table, ClientWrite write) {
     TableHandle handle = client.await(client.tables().open(table));
     write
@@ -179,6 +224,20 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
     assertThat(client.await(now.scan(keys.start(), keys.end(), PAGE)).pairs())
         .as("%srows and index entries", context)
         .hasSize(model.rows().size() * (model.unique() ? 3 : 1));
+  }
+
+  private void assertStored(TableHandle table, MysqlStatementModel model, String context) {
+    SnapshotReader now = client.await(client.snapshot());
+    List<RowQuery> scans = new ArrayList<>(List.of(RowQuery.all()));
+    table.schema().indexes().forEach(index -> scans.add(RowQuery.byIndex(index.name())));
+    for (RowQuery scan : scans) {
+      // Strings are compared because one JSON document has several encodings.
+      assertThat(client.await(table.scan(now, scan, PAGE)).rows())
+          .as("%s%s", context, scan)
+          .map(stored -> stored.row().values().toString())
+          .containsExactlyInAnyOrderElementsOf(
+              model.rows().stream().map(row -> row.values().toString()).toList());
+    }
   }
 
   private static List<List<Integer>> values(RowPage page) {

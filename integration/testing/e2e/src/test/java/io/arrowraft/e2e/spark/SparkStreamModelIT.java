@@ -2,6 +2,7 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
@@ -12,7 +13,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.StreamingQuery;
@@ -28,13 +31,17 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>Even seeds append every change to a log, which exposes repeated and skipped batches. Odd seeds
  * keep a copy in update mode, which exposes versions that are applied out of order. Multiples of
- * four log the inserts of a table stream, in small batches. Properties: {@code stream.seed} (the
- * first), {@code stream.seeds} and {@code stream.steps}.
+ * four log the inserts of a table stream, in small batches. For two seeds out of three, both tables
+ * also have columns of MySQL's types, some of them in the source's key. Properties: {@code
+ * stream.seed} (the first), {@code stream.seeds} and {@code stream.steps}.
  */
 class SparkStreamModelIT extends StreamingTestBase {
   private static final long FIRST_SEED = Long.getLong("stream.seed", 2);
   private static final int KEYS = 4;
   private static final Pattern REWIND = Pattern.compile("delete the entries after batch (\\d+)");
+
+  private static final List<MysqlTestColumn> MYSQL_KEY =
+      List.of(MysqlTestColumn.NAME, MysqlTestColumn.CREATED);
 
   private interface Action {
     void run() throws Exception;
@@ -49,6 +56,7 @@ class SparkStreamModelIT extends StreamingTestBase {
   private Random random;
   private boolean isLog;
   private boolean isTableStream;
+  private List<MysqlTestColumn> mysqlColumns;
   private long nextValue;
   private int nextColumn;
 
@@ -102,8 +110,14 @@ class SparkStreamModelIT extends StreamingTestBase {
     random = new Random(seed * 0x9E3779B97F4A7C15L);
     isLog = seed % 2 == 0;
     isTableStream = seed % 4 == 0;
+    mysqlColumns = seed % 3 == 2 ? List.of() : MysqlTestColumn.ALL;
+    JdbcMapping.configure(spark());
     try {
-      source = keyedTable();
+      source = newName();
+      Stream<String> mysqlKey = mysqlKey().map(MysqlTestColumn::columnName);
+      createTable(
+          columns(source)
+              .primaryKey(Stream.concat(mysqlKey, Stream.of("id")).toArray(String[]::new)));
       startOver();
       List<Step> steps = steps();
       for (int i = 0; i < count; i++) {
@@ -122,6 +136,24 @@ class SparkStreamModelIT extends StreamingTestBase {
               .formatted(seed, count, trace),
           failure);
     }
+  }
+
+  private TableDefinition.Builder columns(String table) {
+    return mysqlColumns.isEmpty() ? counters(table) : MysqlTestColumn.addAll(counters(table));
+  }
+
+  private void createTable(TableDefinition.Builder table) {
+    client.await(client.tables().createTable(MysqlTestColumn.declare(table)));
+  }
+
+  private Stream<MysqlTestColumn> mysqlKey() {
+    return mysqlColumns.stream().filter(MYSQL_KEY::contains);
+  }
+
+  /** Returns the stored values of MySQL's columns, which follow from a row's id and value. */
+  private Stream<Object> mysqlValues(long id, long value) {
+    return mysqlColumns.stream()
+        .map(column -> column.sample(MYSQL_KEY.contains(column) ? id : value));
   }
 
   private List<Step> steps() {
@@ -146,11 +178,14 @@ class SparkStreamModelIT extends StreamingTestBase {
       long id = random.nextInt(KEYS);
       Long before = sourceRows.get(id);
       if (before != null && random.nextInt(4) == 0) {
-        delete(source, id);
+        Object[] key =
+            Stream.concat(mysqlKey().map(column -> column.sample(id)), Stream.of(id)).toArray();
+        client.await(open(source).autoCommit().delete(key));
         sourceRows.remove(id);
         expect(id, before, "delete");
       } else {
-        put(source, id, ++nextValue);
+        nextValue++;
+        put(source, Stream.concat(Stream.of(id, nextValue), mysqlValues(id, nextValue)).toArray());
         sourceRows.put(id, nextValue);
         if (before != null) {
           expect(id, before, "update_preimage");
@@ -161,10 +196,17 @@ class SparkStreamModelIT extends StreamingTestBase {
   }
 
   private void expect(long id, long value, String type) {
+    String row =
+        id
+            + " "
+            + value
+            + mysqlValues(id, value)
+                .map(stored -> " " + JdbcMapping.read(stored))
+                .collect(Collectors.joining());
     if (!isTableStream || type.equals("insert")) {
-      expectedLog.add(id + " " + value + " " + type);
+      expectedLog.add("%s '%s'".formatted(row, type));
     }
-    expectedCopy.put(id, id + " " + value + " " + type.equals("delete"));
+    expectedCopy.put(id, "%s '%b'".formatted(row, type.equals("delete")));
   }
 
   private Dataset<Row> changes() {
@@ -174,10 +216,17 @@ class SparkStreamModelIT extends StreamingTestBase {
           .option("skipChangeCommits", true)
           .option("maxRowsPerTrigger", 3)
           .table("c." + source)
-          .selectExpr("id", valueColumn + " AS n", "'insert' AS kind");
+          .selectExpr(sinkColumns("'insert'"));
     }
     String kind = isLog ? "_change_type" : "string(_change_type = 'delete')";
-    return feed(source).selectExpr("id", valueColumn + " AS n", kind + " AS kind");
+    return feed(source).selectExpr(sinkColumns(kind));
+  }
+
+  private String[] sinkColumns(String kind) {
+    List<String> columns = new ArrayList<>(List.of("id", valueColumn + " AS n"));
+    mysqlColumns.forEach(column -> columns.add(column.columnName()));
+    columns.add(kind + " AS kind");
+    return columns.toArray(String[]::new);
   }
 
   private void start() throws Exception {
@@ -207,8 +256,8 @@ class SparkStreamModelIT extends StreamingTestBase {
   private void startOver() throws Exception {
     checkpoint = directory.resolve("checkpoint" + checkpoints++);
     sink = newName();
-    var table = counters(sink).column("kind", DataType.STRING);
-    create(isLog ? table : table.primaryKey("id"));
+    var table = columns(sink).column("kind", DataType.STRING);
+    createTable(isLog ? table : table.primaryKey("id"));
     expectedLog.clear();
     expectedCopy.clear();
     sourceRows.forEach((id, value) -> expect(id, value, "insert"));
@@ -236,8 +285,9 @@ class SparkStreamModelIT extends StreamingTestBase {
 
   private void addOrDropColumn() {
     var columns = open(source).schema().columns();
-    if (columns.size() > 2 && random.nextBoolean()) {
-      alter(client.tables().alter().dropColumn(source, columns.get(2).name()));
+    int firstAdded = 2 + mysqlColumns.size();
+    if (columns.size() > firstAdded && random.nextBoolean()) {
+      alter(client.tables().alter().dropColumn(source, columns.get(firstAdded).name()));
       needsRestart = true;
     } else {
       alter(
@@ -326,7 +376,8 @@ class SparkStreamModelIT extends StreamingTestBase {
       trace.add("remedy");
     }
     assertThat(sourceIsLost).as("the stream continued although its table is lost").isFalse();
-    assertThat(rows(sink))
+    assertThat(spark().table("c." + sink).collectAsList())
+        .map(row -> String.join(" ", JdbcMapping.literals(row)))
         .containsExactlyInAnyOrderElementsOf(isLog ? expectedLog : expectedCopy.values());
     mayMismatch = false;
   }

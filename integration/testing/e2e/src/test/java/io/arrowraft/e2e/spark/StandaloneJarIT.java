@@ -68,7 +68,7 @@ class StandaloneJarIT {
   @Test
   void readsTableWithOnlySparkAndConnectorJar(SharedTestCluster cluster) throws Exception {
     TestTable table =
-        SparkClusterTestBase.TABLES.stream()
+        SparkClusterTestBase.Tables.ALL.stream()
             .filter(candidate -> candidate.view().equals("large"))
             .findFirst()
             .orElseThrow();
