@@ -83,7 +83,7 @@ class JdbcOptionsTest {
   void acceptsOrExplainsEveryOptionOfSparksJdbcSource() throws ReflectiveOperationException {
     List<String> rejected = new ArrayList<>();
     for (Method constant : JDBCOptions.class.getMethods()) {
-      if (constant.getName().matches("JDBC_(?!URL|TABLE_NAME|PREFER_TIMESTAMP_NTZ).*")) {
+      if (constant.getName().matches("JDBC_(?!URL|TABLE_NAME).*")) {
         String option = (String) constant.invoke(null);
         Throwable failure = catchThrowable(() -> table(Map.of("dbtable", "a.b", option, "true")));
         if (failure != null) {

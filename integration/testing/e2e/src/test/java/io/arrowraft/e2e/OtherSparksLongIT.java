@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.version.SupportedSpark;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,9 @@ class OtherSparksLongIT {
     PySpark spark = PySpark.install(SupportedSpark.OLDEST);
     try (LocalCluster cluster = LocalCluster.startWithSql(data, 1, "--demo")) {
       assertThat(spark.passTests(cluster)).contains(" 1 skipped");
+      spark.passNightlyTests("test_everyday.py", cluster, Map.of());
+      // Delta Lake has no release for the newest Spark.
+      spark.passNightlyTests("test_delta.py", cluster, Map.of());
     }
   }
 }

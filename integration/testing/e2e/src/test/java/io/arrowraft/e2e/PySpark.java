@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -80,36 +81,46 @@ final class PySpark {
   String passTests(LocalCluster cluster) {
     ShopDemo.main(new String[] {cluster.pdAddress(), "30"});
     String selection = version.equals(DOCUMENTED_VERSION) ? "" : "not integration/docs/";
-    Outcome tests =
-        ClientProgram.run(
-            folder,
-            List.of(
-                python,
-                "-m",
-                "pytest",
-                "-p",
-                "no:cacheprovider",
-                "-k",
-                selection,
-                PACKAGE.toString()),
-            Map.of(
-                "ARROWRAFT_PD",
-                cluster.pdAddress(),
-                "ARROWRAFT_SQL_PORT",
-                String.valueOf(cluster.sqlPort()),
-                "PYTHONDONTWRITEBYTECODE",
-                "1"));
+    return pytest(cluster, Map.of(), "-k", selection, PACKAGE.toString());
+  }
+
+  /** Runs one file of {@code tests/nightly}, with the environment variables that it requires. */
+  void passNightlyTests(String file, LocalCluster cluster, Map<String, String> variables) {
+    assertThat(pytest(cluster, variables, PACKAGE.resolve("tests/nightly/" + file).toString()))
+        .doesNotContain("skipped");
+  }
+
+  private String pytest(LocalCluster cluster, Map<String, String> variables, String... arguments) {
+    List<String> command =
+        new ArrayList<>(List.of(python, "-m", "pytest", "-p", "no:cacheprovider"));
+    command.addAll(List.of(arguments));
+    Map<String, String> environment = new HashMap<>(variables);
+    environment.put("ARROWRAFT_PD", cluster.pdAddress());
+    environment.put("ARROWRAFT_SQL_PORT", String.valueOf(cluster.sqlPort()));
+    environment.put("PYTHONDONTWRITEBYTECODE", "1");
+    Outcome tests = ClientProgram.run(folder, command, environment);
     assertThat(tests.exitCode()).as(tests.output()).isZero();
     return tests.output();
   }
 
   /** Adds the packages of Spark Declarative Pipelines, or skips the test if that fails. */
   void installPipelines() {
-    ClientProgram.require(
-        "Spark Declarative Pipelines",
-        folder,
-        List.of(
-            python, "-m", "pip", "install", "--quiet", "pyspark[pipelines]==" + version + ".*"));
+    pipInstall("Spark Declarative Pipelines", "pyspark[pipelines]==" + version + ".*");
+  }
+
+  /** Adds the packages of Spark Connect, and returns a separate folder with pyspark-client. */
+  Path installConnect() {
+    Path client = folder.resolve("client");
+    pipInstall("Spark Connect", "pyspark[connect]==" + version + ".*");
+    pipInstall(
+        "Spark Connect", "--no-deps", "--target=" + client, "pyspark-client==" + version + ".*");
+    return client;
+  }
+
+  private void pipInstall(String tested, String... arguments) {
+    List<String> command = new ArrayList<>(List.of(python, "-m", "pip", "install", "--quiet"));
+    command.addAll(List.of(arguments));
+    ClientProgram.require(tested, folder, command);
   }
 
   /** Runs a shell command with the programs of the virtual environment first on the path. */

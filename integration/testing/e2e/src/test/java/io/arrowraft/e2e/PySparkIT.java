@@ -2,8 +2,11 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mysql.cj.jdbc.Driver;
+import io.arrowraft.sql.testing.ReferenceServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +40,34 @@ class PySparkIT {
   @Test
   void pythonPackageTestsAndManualExamplesPass() {
     assertThat(spark.passTests(cluster)).doesNotContain("skipped");
+  }
+
+  @Test
+  @Tag("nightly")
+  void tablesFromMysqlBehaveLikeTheirParquetCopy() {
+    spark.passNightlyTests("test_everyday.py", cluster, Map.of());
+  }
+
+  @Test
+  @Tag("nightly")
+  void sessionWorksInSparkConnectClient() {
+    spark.passNightlyTests(
+        "test_connect.py", cluster, Map.of("PYSPARK_CLIENT", spark.installConnect().toString()));
+  }
+
+  @Test
+  @Tag("nightly")
+  void columnsHaveTypesAndValuesOfJdbcSourceOnMysql() throws Exception {
+    Path driver = Path.of(Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    ReferenceServer mysql = ReferenceServer.newMysql();
+    try {
+      spark.passNightlyTests(
+          "test_jdbc.py",
+          cluster,
+          Map.of("MYSQL_PORT", String.valueOf(mysql.port()), "MYSQL_DRIVER", driver.toString()));
+    } finally {
+      mysql.kill();
+    }
   }
 
   @Test
