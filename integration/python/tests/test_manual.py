@@ -1,4 +1,4 @@
-"""Runs the `sql` and `python` examples of the manual and the root README. Needs a cluster.
+"""Runs the `sql` and `python` examples of the manual and the READMEs. Needs a cluster.
 
 The blocks of a page run in order, in an empty working directory, and share their variables. `spark`
 is the result of `arrowraft.session`, the TPC-H tables of `--demo` exist, and `127.0.0.1:2379`
@@ -38,6 +38,7 @@ import arrowraft
 
 ROOT = Path(__file__).resolve().parents[3]
 DOCS = ROOT / "integration/docs"
+READMES = [ROOT / "README.md", ROOT / "integration/python/README.md"]
 DOCUMENTED_ADDRESS = "127.0.0.1:2379"
 UPDATE = os.environ.get("MANUAL_UPDATE") == "1"
 
@@ -173,7 +174,7 @@ def page_session(spark, pd_address, tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(
     "page",
-    [page for page in [ROOT / "README.md", *sorted(DOCS.rglob("*.md"))] if examples(page)],
+    [page for page in [*READMES, *sorted(DOCS.rglob("*.md"))] if examples(page)],
     ids=lambda page: page.relative_to(ROOT).as_posix(),
 )
 def test_examples_run_and_print_their_output(page, page_session, pd_address):
