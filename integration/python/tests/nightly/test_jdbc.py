@@ -63,6 +63,8 @@ COLUMNS = {declaration: f"c{number}" for number, declaration in enumerate(VALUES
 DIFFERENCES = {
     "BIGINT UNSIGNED": "CAST({} AS BIGINT)",
     "FLOAT UNSIGNED": "CAST({} AS FLOAT)",
+    # In the hour that occurs twice, JDBC returns the later instant, and Spark's cast the earlier one.
+    "DATETIME": "CAST(CAST({} AS TIMESTAMP_NTZ) AS TIMESTAMP)",
 }
 NTZ_DIFFERENCES = {
     "DATETIME(6)": "convert_timezone('UTC', current_timezone(), {})",
