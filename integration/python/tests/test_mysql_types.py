@@ -61,7 +61,7 @@ def test_statements_keep_the_values_that_they_do_not_assign(spark, mysql, key):
 
 
 def test_assignment_is_stored_even_if_spark_sees_no_difference(spark, mysql):
-    create(mysql)
+    create(mysql, "PRIMARY KEY (id, flag)")
 
     spark.sql("UPDATE converted.t SET day = NULL WHERE flag = 5")
     spark.sql("""MERGE INTO converted.t USING (FROM range(3)) s ON t.id = s.id

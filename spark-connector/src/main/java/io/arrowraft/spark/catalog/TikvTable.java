@@ -269,7 +269,7 @@ public class TikvTable
 
   @Override
   public MetadataColumn[] metadataColumns() {
-    return Stream.concat(HiddenColumn.of(schema).stream(), NativeColumn.of(schema).stream())
+    return Stream.concat(HiddenColumn.of(schema).stream(), NativeColumn.all(schema).stream())
         .toArray(MetadataColumn[]::new);
   }
 

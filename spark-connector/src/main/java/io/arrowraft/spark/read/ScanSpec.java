@@ -184,7 +184,7 @@ record ScanSpec(
   boolean canBePushed() {
     List<Integer> all = new ArrayList<>(of(schema, options, session).outputs());
     HiddenColumn.of(schema).forEach(hidden -> all.add(hidden.position()));
-    NativeColumn.of(schema).forEach(stored -> all.add(stored.position()));
+    NativeColumn.all(schema).forEach(stored -> all.add(stored.position()));
     Collections.reverse(all);
     return withOutputs(all).isRunnable();
   }

@@ -49,9 +49,7 @@ public final class AssignedColumnsRule extends Rule<LogicalPlan> {
         new ChangedRows(
             List.of(write.query().schema().fieldNames()),
             read,
-            NativeColumn.of(table.tableSchema()).stream()
-                .filter(NativeColumn::isNullable)
-                .toList());
+            NativeColumn.of(table.tableSchema()));
     return rows.converted.isEmpty() ? node : node.mapChildren(rows::marked);
   }
 
