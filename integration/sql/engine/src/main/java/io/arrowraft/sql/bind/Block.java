@@ -1,5 +1,7 @@
 package io.arrowraft.sql.bind;
 
+import io.arrowraft.sql.dialect.MysqlFunctions;
+
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.syntax.Expr;
@@ -206,10 +208,10 @@ final class Block {
   static Attribute register(Expression function, List<Alias> results) {
     for (Alias known : results) {
       if (known.child().semanticEquals(function)) {
-        return known.toAttribute();
+        return MysqlFunctions.resultOf(known);
       }
     }
     results.add(PlanTrees.alias(function, Projection.nameOf(function)));
-    return results.get(results.size() - 1).toAttribute();
+    return MysqlFunctions.resultOf(results.get(results.size() - 1));
   }
 }

@@ -1,5 +1,8 @@
 package io.arrowraft.sql.dialect;
 
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+
 import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
@@ -105,7 +108,10 @@ public final class MysqlFunctions {
                 .exists(function -> "agg_funcs".equals(function.getGroup())));
   }
 
-  /** Returns whether an aggregate lists its values, so that it accepts sort keys. */
+  /** Returns the attribute that stands for an aggregate or window function in its own query block. */
+public static Attribute resultOf(Alias function) { Attribute result = function.toAttribute(); result.setTagValue(TemporalComparisons.FUNCTION_RESULT, true); return result; }
+
+/** Returns whether an aggregate lists its values, so that it accepts sort keys. */
   public static boolean collectsValues(String name) {
     return OWN_AGGREGATES.contains(name);
   }

@@ -1,5 +1,8 @@
 package io.arrowraft.sql.dialect;
 
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+
 import static io.arrowraft.sql.dialect.Conversions.number;
 import static io.arrowraft.sql.dialect.Conversions.text;
 import static io.arrowraft.sql.dialect.Terms.BOOLEAN;
@@ -26,7 +29,10 @@ final class TemporalComparisons {
   /** Microseconds that exceed every TIME. */
   private static final long BEYOND_ALL_TIMES = Long.MAX_VALUE / 2;
 
-  private TemporalComparisons() {}
+  /** Marks an attribute that is not a column for MySQL, such as that of {@code max(created)}. */
+static final TreeNodeTag<Boolean> FUNCTION_RESULT = new TreeNodeTag<>("function result");
+
+private TemporalComparisons() {}
 
   /**
    * Compares as times if the constant is a valid time, and otherwise as strings or numbers. The
@@ -74,7 +80,7 @@ final class TemporalComparisons {
 
   /** Only a column converts a number to its type, so {@code now() > 20990101} is true. */
   static boolean comparesAsNumber(Expression value, Expression constant) {
-    boolean isColumn = value.children().isEmpty() && !isConstant(value);
+    boolean isColumn = value.children().isEmpty() && !isConstant(value) && !(value instanceof SubqueryExpression) && value.getTagValue(FUNCTION_RESULT).isEmpty();
     return !isColumn
         && Terms.isNumber(constant)
         && (isTime(value) || Terms.isDateOrTimestamp(value));
