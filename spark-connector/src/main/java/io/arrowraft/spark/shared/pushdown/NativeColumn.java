@@ -1,66 +1,101 @@
 package io.arrowraft.spark.shared.pushdown;
 
-import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.Column;
-import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.TableSchema;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.Optional;
-import org.apache.spark.sql.types.StructField;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.DataType;
+import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
 
 /**
- * A metadata column that has the stored values of a column which a {@link TableMapping} may convert, such as {@code _native_active} for {@code active TINYINT(1)}.
- * Conversions lose information, so updates use it to keep the values that they do not assign, and pass NULL in it for the others.
+ * A metadata column that has the stored values of a column which a {@link TableMapping} may
+ * convert, such as {@code _native_active} for {@code active TINYINT(1)}. Conversions lose
+ * information, so updates use it to keep the values that they do not assign, and pass NULL in it
+ * for the others.
  *
- * @param isRowId whether this is the second such column of a primary key column, which identifies the row even if the key is assigned
+ * @param isRowId whether this is the second such column of a primary key column, which identifies
+ *     the row even if the key is assigned
  */
-public record NativeColumn(TableSchema table, Column column, boolean isRowId) implements MetadataColumn {
-  public NativeColumn(TableSchema table, Column column) { this(table, column, false); }
+public record NativeColumn(TableSchema table, Column column, boolean isRowId)
+    implements MetadataColumn {
+  public NativeColumn(TableSchema table, Column column) {
+    this(table, column, false);
+  }
 
   /** Returns one metadata column for each column that may be converted. */
   public static List<NativeColumn> of(TableSchema table) {
-    return table.columns().stream().filter(TableMapping::appliesTo).map(column -> new NativeColumn(table, column)).toList();
+    return table.columns().stream()
+        .filter(TableMapping::appliesTo)
+        .map(column -> new NativeColumn(table, column))
+        .toList();
   }
 
   /** Like {@link #of}, followed by the columns of the row id. */
   public static List<NativeColumn> all(TableSchema table) {
-    Stream<NativeColumn> rowId = table.primaryKeyColumns().stream().filter(TableMapping::appliesTo).map(key -> new NativeColumn(table, key, true));
+    Stream<NativeColumn> rowId =
+        table.primaryKeyColumns().stream()
+            .filter(TableMapping::appliesTo)
+            .map(key -> new NativeColumn(table, key, true));
     return Stream.concat(of(table).stream(), rowId).toList();
   }
 
   public static Optional<NativeColumn> named(TableSchema table, String name) {
-    return all(table).stream().filter(metadata -> metadata.name().equalsIgnoreCase(name)).findFirst();
+    return all(table).stream()
+        .filter(metadata -> metadata.name().equalsIgnoreCase(name))
+        .findFirst();
   }
 
   /** Returns the column at a position of a scan, or empty if that is another kind of column. */
   public static Optional<NativeColumn> at(TableSchema table, int position) {
-    return position < HiddenColumn.endPosition(table) ? Optional.empty() : all(table).stream().filter(metadata -> metadata.position() == position).findFirst();
+    return position < HiddenColumn.endPosition(table)
+        ? Optional.empty()
+        : all(table).stream().filter(metadata -> metadata.position() == position).findFirst();
   }
 
-  /** Returns the field that has the stored values of a column: its own, or that of a metadata column. */
+  /**
+   * Returns the field that has the stored values of a column: its own, or that of a metadata
+   * column.
+   */
   public static StructField storedField(TableMapping mapping, Column column) {
     TableSchema table = mapping.table();
-    return mapping.isStored(column) ? SparkTypes.field(column) : new NativeColumn(table, column, table.primaryKeyColumns().contains(column)).field();
+    return mapping.isStored(column)
+        ? SparkTypes.field(column)
+        : new NativeColumn(table, column, table.primaryKeyColumns().contains(column)).field();
   }
 
   /** Returns the position in a scan, which is after those of the other metadata columns. */
-  public int position() { return HiddenColumn.endPosition(table) + (isRowId ? table.columns().size() : 0) + table.indexOf(column.id()); }
+  public int position() {
+    return HiddenColumn.endPosition(table)
+        + (isRowId ? table.columns().size() : 0)
+        + table.indexOf(column.id());
+  }
 
-  public StructField field() { return DataTypes.createStructField(name(), dataType(), isNullable()); }
-
-  @Override
-  public String name() { return HiddenColumn.freeName(table, (isRowId ? "_key_" : "_native_") + column.name()); }
-
-  @Override
-  public DataType dataType() { return SparkTypes.toSpark(column.type()); }
-
-  @Override
-  public boolean isNullable() { return !isRowId; }
+  public StructField field() {
+    return DataTypes.createStructField(name(), dataType(), isNullable());
+  }
 
   @Override
-  public String comment() { return "Stored value of " + column.name(); }
+  public String name() {
+    return HiddenColumn.freeName(table, (isRowId ? "_key_" : "_native_") + column.name());
+  }
+
+  @Override
+  public DataType dataType() {
+    return SparkTypes.toSpark(column.type());
+  }
+
+  @Override
+  public boolean isNullable() {
+    return !isRowId;
+  }
+
+  @Override
+  public String comment() {
+    return "Stored value of " + column.name();
+  }
 }

@@ -1,8 +1,7 @@
 package io.arrowraft.sql.bind;
 
-import io.arrowraft.sql.dialect.MysqlFunctions;
-
 import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.syntax.Expr;
 import io.arrowraft.table.TableSchema;

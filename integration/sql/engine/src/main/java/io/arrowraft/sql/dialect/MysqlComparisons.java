@@ -417,8 +417,10 @@ final class MysqlComparisons {
 
   private static Expression in(Expression value, List<Expression> given) {
     // MySQL turns a list of one value into an equality.
-    if (given.size() == 1 && isDate(value) && isString(given.get(0)) && !isConstant(given.get(0))) { return compareOperands(Operator.EQUAL, value, given.get(0)); }
-boolean hasShortYears = given.size() == 1 || given.stream().allMatch(Terms::isString);
+    if (given.size() == 1 && isDate(value) && isString(given.get(0)) && !isConstant(given.get(0))) {
+      return compareOperands(Operator.EQUAL, value, given.get(0));
+    }
+    boolean hasShortYears = given.size() == 1 || given.stream().allMatch(Terms::isString);
     List<Expression> candidates =
         hasShortYears ? given.stream().map(each -> asYear(each, value)).toList() : given;
     boolean row = value instanceof CreateNamedStruct;

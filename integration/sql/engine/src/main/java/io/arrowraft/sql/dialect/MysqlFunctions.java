@@ -1,8 +1,5 @@
 package io.arrowraft.sql.dialect;
 
-import org.apache.spark.sql.catalyst.expressions.Alias;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
-
 import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
@@ -24,7 +21,9 @@ import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.analysis.BinaryArithmeticWithDatetimeResolver$;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
 import org.apache.spark.sql.catalyst.expressions.Add;
+import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Ascending$;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.Divide;
@@ -108,10 +107,16 @@ public final class MysqlFunctions {
                 .exists(function -> "agg_funcs".equals(function.getGroup())));
   }
 
-  /** Returns the attribute that stands for an aggregate or window function in its own query block. */
-public static Attribute resultOf(Alias function) { Attribute result = function.toAttribute(); result.setTagValue(TemporalComparisons.FUNCTION_RESULT, true); return result; }
+  /**
+   * Returns the attribute that stands for an aggregate or window function in its own query block.
+   */
+  public static Attribute resultOf(Alias function) {
+    Attribute result = function.toAttribute();
+    result.setTagValue(TemporalComparisons.FUNCTION_RESULT, true);
+    return result;
+  }
 
-/** Returns whether an aggregate lists its values, so that it accepts sort keys. */
+  /** Returns whether an aggregate lists its values, so that it accepts sort keys. */
   public static boolean collectsValues(String name) {
     return OWN_AGGREGATES.contains(name);
   }

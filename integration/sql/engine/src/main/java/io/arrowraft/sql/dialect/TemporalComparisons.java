@@ -1,8 +1,5 @@
 package io.arrowraft.sql.dialect;
 
-import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
-import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
-
 import static io.arrowraft.sql.dialect.Conversions.number;
 import static io.arrowraft.sql.dialect.Conversions.text;
 import static io.arrowraft.sql.dialect.Terms.BOOLEAN;
@@ -20,6 +17,8 @@ import io.arrowraft.sql.type.DeclaredType;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Or;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 
 /**
  * Comparisons of times and dates with strings and numbers. Unlike {@code CAST}, a comparison never
@@ -30,9 +29,9 @@ final class TemporalComparisons {
   private static final long BEYOND_ALL_TIMES = Long.MAX_VALUE / 2;
 
   /** Marks an attribute that is not a column for MySQL, such as that of {@code max(created)}. */
-static final TreeNodeTag<Boolean> FUNCTION_RESULT = new TreeNodeTag<>("function result");
+  static final TreeNodeTag<Boolean> FUNCTION_RESULT = new TreeNodeTag<>("function result");
 
-private TemporalComparisons() {}
+  private TemporalComparisons() {}
 
   /**
    * Compares as times if the constant is a valid time, and otherwise as strings or numbers. The
@@ -80,7 +79,11 @@ private TemporalComparisons() {}
 
   /** Only a column converts a number to its type, so {@code now() > 20990101} is true. */
   static boolean comparesAsNumber(Expression value, Expression constant) {
-    boolean isColumn = value.children().isEmpty() && !isConstant(value) && !(value instanceof SubqueryExpression) && value.getTagValue(FUNCTION_RESULT).isEmpty();
+    boolean isColumn =
+        value.children().isEmpty()
+            && !isConstant(value)
+            && !(value instanceof SubqueryExpression)
+            && value.getTagValue(FUNCTION_RESULT).isEmpty();
     return !isColumn
         && Terms.isNumber(constant)
         && (isTime(value) || Terms.isDateOrTimestamp(value));

@@ -40,7 +40,8 @@ class TemporalComparisonsIT {
           "v NOT IN ($, $)",
           "k BETWEEN $ AND #",
           "v NOT BETWEEN $ AND #",
-          "v <> s", "v IN (s)",
+          "v <> s",
+          "v IN (s)",
           "v > s",
           "s < DATE '2024-02-01'");
 
@@ -96,8 +97,8 @@ class TemporalComparisonsIT {
     }
     statements.add("SELECT id FROM t WHERE coalesce(v) > 20240215");
     statements.add("SELECT max(v) > 20250101, (SELECT max(v) FROM t) > 20250101 FROM t");
-statements.add("SELECT latest > 20250101 FROM (SELECT max(v) AS latest FROM t) s");
-if (type.equals("TIME")) {
+    statements.add("SELECT latest > 20250101 FROM (SELECT max(v) AS latest FROM t) s");
+    if (type.equals("TIME")) {
       statements.add("SELECT id FROM t WHERE coalesce(v) <> ''");
       statements.add("DELETE FROM t WHERE v <> 'abc'");
       statements.add("DELETE FROM t WHERE v <> ''");
