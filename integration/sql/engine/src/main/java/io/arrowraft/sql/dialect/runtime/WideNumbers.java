@@ -14,7 +14,8 @@ import org.apache.spark.unsafe.types.UTF8String;
 
 /**
  * Functions on decimals that can exceed Catalyst's 38 digits. Such a number is passed as its plain
- * text in a binary string, to which no collation applies. A severity is one of {@link Warnings}.
+ * text in a binary string, to which no collation applies. A severity is one of {@link
+ * io.arrowraft.sql.error.Warnings}.
  */
 public final class WideNumbers {
   /** The fractional digits in one {@link #part}. A sum of 10^10 parts has 37 digits. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures how long the writers of a real MySQL server wait while a snapshot is being opened. */
+@Tag("nightly")
 class GlobalReadLockIT {
   private static ReferenceServer server;
   private static SourceAddress address;
@@ -58,7 +59,6 @@ class GlobalReadLockIT {
   }
 
   @Test
-  @Tag("nightly")
   void blocksNoWriterWhileSessionRepeatsLongQuery() throws Exception {
     Future<?> queries =
         threads.submit(
