@@ -50,7 +50,7 @@ def rows(frame):
 def test_statements_keep_the_values_that_they_do_not_assign(spark, mysql, key):
     before = create(mysql, key)
 
-    spark.sql("UPDATE converted.t SET note = upper(note), flag = flag")
+    spark.sql("UPDATE converted.t SET note = upper(note), flag = flag, day = if(id > 9, NULL, day)")
     spark.sql("""MERGE INTO converted.t USING converted.t s ON t.id = s.id AND s.id > 1
         WHEN MATCHED THEN UPDATE SET note = s.note || '!' WHEN NOT MATCHED BY SOURCE THEN UPDATE SET note = 'x'""")
 

@@ -6,10 +6,7 @@ import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.spark.sql.catalyst.expressions.Alias;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
-import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
@@ -85,22 +82,22 @@ public final class AssignedColumnsRule extends Rule<LogicalPlan> {
       List<Expression> marked = new ArrayList<>(row);
       for (NativeColumn stored : converted) {
         String name = stored.column().name();
-        if (names.contains(stored.name()) && !isTargetColumn(row.get(names.indexOf(name)), name)) {
+        if (names.contains(stored.name())
+            && !readsTargetColumn(row.get(names.indexOf(name)), name)) {
           marked.set(names.indexOf(stored.name()), new Literal(null, stored.dataType()));
         }
       }
       return marked;
     }
 
-    private boolean isTargetColumn(Expression value, String name) {
-      // Spark casts every assigned value, even in SET active = active.
-      if (value instanceof Alias
-          || (value instanceof Cast cast && cast.child().dataType().equals(cast.dataType()))) {
-        return isTargetColumn(value.children().head(), name);
-      }
-      return value instanceof Attribute column
-          && target.contains(column)
-          && column.name().equalsIgnoreCase(name);
+    /**
+     * An assignment such as {@code active = CASE WHEN ... ELSE active END} leaves most rows
+     * unchanged.
+     */
+    private boolean readsTargetColumn(Expression value, String name) {
+      return value
+          .references()
+          .exists(column -> target.contains(column) && column.name().equalsIgnoreCase(name));
     }
   }
 }
