@@ -48,7 +48,7 @@ class ShellExamplesTest {
           ("cargo cat cd chown cp export git go grep install java journalctl jupyter ln mkdir mv mysql"
                   + " openssl pip pyspark python python3 rm sha256sum spark-shell spark-sql"
                   + " chmod cryptsetup docker helm kubectl mkfs.ext4 mount mysqldump"
-                  + " spark-submit systemctl tail tar useradd")
+                  + " spark-submit start-connect-server.sh systemctl tail tar useradd")
               .split(" "));
 
   private static final String PD_PORT = "2379";

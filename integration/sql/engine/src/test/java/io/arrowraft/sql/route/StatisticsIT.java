@@ -198,7 +198,7 @@ class StatisticsIT {
                 .map(row -> row.replaceFirst("\\|[^|]*", "")))
         .endsWith("at|3|1|2|2026-01-01T00:00|2026-01-02T00:00|8|8|2", "n|3|0|2|7|9|8|8|2");
     sql.rows("ANALYZE TABLE keyed");
-    assertThat(stored("keyed").columns()).hasSize(3);
+    assertThat(stored("keyed").columns()).hasSize(4);
     assertThat(onSpark.count()).isEqualTo(jobs);
 
     // Very wide rows reduce the sample to a fraction of the table.
