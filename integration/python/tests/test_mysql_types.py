@@ -1,6 +1,7 @@
 """Checks through the MySQL protocol what Spark stores in the columns whose types it converts."""
 
 import os
+from concurrent.futures import ThreadPoolExecutor
 
 import pymysql
 import pytest
@@ -113,6 +114,16 @@ def test_omitted_columns_get_their_defaults(spark, mysql):
     ]
 
 
+def test_write_from_another_thread_uses_the_settings_of_the_session(spark, mysql):
+    mysql("CREATE TABLE t (code CHAR(4), given DATETIME, fixed DATETIME DEFAULT '2020-07-01 12:00')")
+    writer = spark.sql("SELECT 'a  ' code, to_timestamp_ntz('2025-07-01 08:00:0' || id) given FROM range(1)").write
+
+    with ThreadPoolExecutor(1) as thread:
+        thread.submit(writer.format("tikv").mode("append").save, "converted.t").result()
+
+    assert mysql("SELECT * FROM t") == [("a", "2025-07-01 08:00:00", "2020-07-01 12:00:00")]
+
+
 def test_rejects_values_that_a_column_cannot_hold(spark, mysql):
     before = create(mysql)
 
@@ -120,6 +131,7 @@ def test_rejects_values_that_a_column_cannot_hold(spark, mysql):
         ("doc = '{oops'", "column doc: Invalid JSON"),
         ("duration = now()", "duration has type TIME"),
         ("moment = NULL", "moment"),
+        ("moment = TIMESTAMP_NTZ'2025-03-30 02:30:00'", "Europe/Berlin skips that time"),
     ]:
         with pytest.raises(Exception, match=message):
             spark.sql(f"UPDATE converted.t SET {assignment} WHERE id = 1")

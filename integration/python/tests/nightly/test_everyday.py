@@ -210,7 +210,7 @@ def target(connection):
 
 
 def lossy_values(connection, table: str):
-    """Returns the stored values that Spark cannot tell apart, such as 1 and 2 in a TINYINT(1)."""
+    """Returns the stored values that Spark cannot distinguish, such as 1 and 2 in a TINYINT(1)."""
     with connection.cursor() as cursor:
         cursor.execute(f"SELECT email, active, born, profile FROM {table} ORDER BY email")
         return cursor.fetchall()

@@ -84,7 +84,7 @@ public final class TikvSource
   public String extractCatalog(CaseInsensitiveStringMap given) {
     SupportedSpark.require();
     CaseInsensitiveStringMap options = JdbcOptions.withAddressesOfUrl(given);
-    SparkSession session = SparkSession.active();
+    SparkSession session = CallingSession.activate();
     String catalog = catalogOfCluster(session, options);
     return NativeTypes.isSet(options)
         ? withNativeTypes(session, catalog, NativeTypes.of(options))

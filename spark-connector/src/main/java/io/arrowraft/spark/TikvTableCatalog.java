@@ -157,7 +157,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
     if (inSession) {
       // Another session may have been active during initialization, and an application may have
       // replaced the rules since.
-      FinalRules.addTo(SparkSession.active());
+      FinalRules.addTo(CallingSession.activate());
     }
     return KeyValueView.isNamed(identifier)
         ? new KeyValueView(cluster, identifier, options, timeTravel)

@@ -3,8 +3,10 @@ package io.arrowraft.spark.write;
 import io.arrowraft.spark.shared.pushdown.NativeColumn;
 import io.arrowraft.spark.shared.types.CatalystValues;
 import io.arrowraft.spark.shared.types.MappedColumn;
+import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.table.Column;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +22,10 @@ import org.apache.spark.sql.types.StructType;
  *
  * @param schema the schema of Spark's rows
  * @param mapped the columns that have one of MySQL's types
+ * @param charIndexes the positions of MySQL's CHAR columns, which never store trailing spaces
  */
-record RowConverter(StructType schema, List<MappedField> mapped) implements Serializable {
+record RowConverter(StructType schema, List<MappedField> mapped, List<Integer> charIndexes)
+    implements Serializable {
   private static final long serialVersionUID = 1L;
 
   /**
@@ -42,18 +46,25 @@ record RowConverter(StructType schema, List<MappedField> mapped) implements Seri
 
   /** Returns the converter for rows with these columns. */
   static RowConverter of(TableMapping mapping, StructType schema) {
-    List<NativeColumn> previous = NativeColumn.of(mapping.table());
+    List<Column> previous =
+        NativeColumn.of(mapping.table()).stream().map(NativeColumn::column).toList();
     List<MappedField> mapped = new ArrayList<>();
-    for (NativeColumn stored : previous) {
-      for (int index = 0; index < schema.size(); index++) {
-        StructField field = schema.fields()[index];
-        if (field.name().equalsIgnoreCase(stored.column().name())) {
-          MappedColumn column = mapping.forWriting(stored.column(), field.dataType()).orElseThrow();
-          mapped.add(new MappedField(index, column, previous.indexOf(stored), stored.dataType()));
-        }
+    List<Integer> charIndexes = new ArrayList<>();
+    for (int index = 0; index < schema.size(); index++) {
+      StructField field = schema.fields()[index];
+      Column column = mapping.table().column(field.name()).orElseThrow();
+      if (TableMapping.appliesTo(column)) {
+        mapped.add(
+            new MappedField(
+                index,
+                mapping.forWriting(column, field.dataType()).orElseThrow(),
+                previous.indexOf(column),
+                SparkTypes.toSpark(column.type())));
+      } else if (column.mysqlType().filter(type -> type.name().equals("char")).isPresent()) {
+        charIndexes.add(index);
       }
     }
-    return new RowConverter(schema, List.copyOf(mapped));
+    return new RowConverter(schema, List.copyOf(mapped), List.copyOf(charIndexes));
   }
 
   /** Returns Spark's internal value for the stored value, or null, of the column at an index. */
@@ -69,7 +80,7 @@ record RowConverter(StructType schema, List<MappedField> mapped) implements Seri
 
   /** Returns the values to store for a new row. */
   Object[] values(InternalRow row) {
-    Object[] values = SparkValues.of(row, schema);
+    Object[] values = unpaddedValues(row);
     for (MappedField field : mapped) {
       values[field.index] = field.column.toStored(values[field.index]);
     }
@@ -84,12 +95,22 @@ record RowConverter(StructType schema, List<MappedField> mapped) implements Seri
    *     assigns its column
    */
   Object[] updatedValues(InternalRow row, InternalRow previous) {
-    Object[] values = SparkValues.of(row, schema);
+    Object[] values = unpaddedValues(row);
     for (MappedField field : mapped) {
       Object stored =
           SparkValues.value(previous, field.previousIndex, field.storedType, field.column.name());
       boolean isUnchanged = Objects.equals(field.column.toSpark(stored), values[field.index]);
       values[field.index] = isUnchanged ? stored : field.column.toStored(values[field.index]);
+    }
+    return values;
+  }
+
+  private Object[] unpaddedValues(InternalRow row) {
+    Object[] values = SparkValues.of(row, schema);
+    for (int index : charIndexes) {
+      if (values[index] instanceof String text && text.endsWith(" ")) {
+        values[index] = row.getUTF8String(index).trimRight().toString();
+      }
     }
     return values;
   }

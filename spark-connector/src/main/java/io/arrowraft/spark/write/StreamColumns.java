@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.shared.types.JsonAssignment;
+import io.arrowraft.spark.shared.types.MappedAssignment;
 import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.spark.write.transaction.GeneratedValues;
@@ -64,7 +64,7 @@ record StreamColumns(List<Expression> values) implements Serializable {
             table, "the stream has column " + column.name() + " twice. Drop one of them.");
       }
       values[position] =
-          JsonAssignment.of(
+          MappedAssignment.of(
               column,
               new StoreAssignment(why -> schemaMismatch(table, why))
                   .convert(

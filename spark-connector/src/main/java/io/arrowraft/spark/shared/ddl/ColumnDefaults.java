@@ -94,7 +94,10 @@ public final class ColumnDefaults {
     boolean isZeroDate =
         mapping.mapped(column).filter(mapped -> mapped.toSpark(stored) == null).isPresent();
     return isZeroDate
-        ? new ColumnDefaultValue("(NULL /* zero date */)", value, new LiteralValue<>(null, type))
+        ? new ColumnDefaultValue(
+            "CAST(NULL /* zero date */ AS " + type.sql() + ")",
+            value,
+            new LiteralValue<>(null, type))
         : new ColumnDefaultValue(CatalystValues.sql(written), value);
   }
 

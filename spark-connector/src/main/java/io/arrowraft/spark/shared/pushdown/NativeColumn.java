@@ -5,6 +5,7 @@ import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
@@ -45,16 +46,22 @@ public record NativeColumn(TableSchema table, Column column, boolean isRowId)
   }
 
   public static Optional<NativeColumn> named(TableSchema table, String name) {
+    // Computing a name searches the table's columns, so the suffix is compared first.
+    String lowerCase = name.toLowerCase(Locale.ROOT);
     return all(table).stream()
+        .filter(metadata -> lowerCase.endsWith(metadata.column.name().toLowerCase(Locale.ROOT)))
         .filter(metadata -> metadata.name().equalsIgnoreCase(name))
         .findFirst();
   }
 
   /** Returns the column at a position of a scan, or empty if that is another kind of column. */
   public static Optional<NativeColumn> at(TableSchema table, int position) {
-    return position < HiddenColumn.endPosition(table)
+    int offset = position - HiddenColumn.endPosition(table);
+    int width = table.columns().size();
+    return offset < 0
         ? Optional.empty()
-        : all(table).stream().filter(metadata -> metadata.position() == position).findFirst();
+        : Optional.of(
+            new NativeColumn(table, table.columns().get(offset % width), offset >= width));
   }
 
   /**

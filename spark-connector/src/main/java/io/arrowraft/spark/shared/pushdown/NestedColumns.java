@@ -143,7 +143,7 @@ public final class NestedColumns {
       if (position >= schema.columns().size()) {
         outputs.add(
             NativeColumn.at(schema, position)
-                .map(stored -> TikvExpressions.column(mapping, stored.name()))
+                .map(metadata -> TikvExpressions.stored(schema, metadata.column()))
                 .orElseGet(
                     () ->
                         Expression.column(

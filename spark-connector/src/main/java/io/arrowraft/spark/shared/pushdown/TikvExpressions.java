@@ -60,7 +60,8 @@ public final class TikvExpressions {
         .orElseThrow(() -> new NotPushableException(name + " is not a stored column"));
   }
 
-  private static Expression stored(TableSchema schema, Column column) {
+  /** Returns a reference to the stored values of a column. */
+  static Expression stored(TableSchema schema, Column column) {
     requireComparable(column.declared());
     return column.type().isScalar()
         ? Expression.column(schema.indexOf(column.id()), column.type())

@@ -2,7 +2,7 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.types.JsonAssignment;
+import io.arrowraft.spark.shared.types.MappedAssignment;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +17,11 @@ import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 
-/** Applies {@link JsonAssignment} to the casts that Spark adds to a write. */
-public final class VariantAsJsonRule extends Rule<LogicalPlan> {
+/** Applies {@link MappedAssignment} to the casts that Spark adds to a write. */
+public final class MappedAssignmentRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
-    return plan.resolveOperators(Trees.everywhere(VariantAsJsonRule::rewrite));
+    return plan.resolveOperators(Trees.everywhere(MappedAssignmentRule::rewrite));
   }
 
   private static LogicalPlan rewrite(LogicalPlan node) {
@@ -56,7 +56,10 @@ public final class VariantAsJsonRule extends Rule<LogicalPlan> {
         Trees.everywhere(
             part ->
                 part.getTagValue(Cast.BY_TABLE_INSERTION()).isDefined()
-                    ? table.column(name).map(column -> JsonAssignment.of(column, part)).orElse(part)
+                    ? table
+                        .column(name)
+                        .map(column -> MappedAssignment.of(column, part))
+                        .orElse(part)
                     : part));
   }
 }
