@@ -77,7 +77,10 @@ final class CommonTable {
     if (shared == null) {
       LogicalPlan rows =
           QueryBinder.asTable(
-              mayRecurse ? recursive() : queries.bind(written.query(), scope), written.columns());
+              mayRecurse
+                  ? recursive()
+                  : SessionCalls.keep(queries.bind(written.query(), scope), queries.planning()),
+              written.columns());
       if (rows.deterministic() || scope.outer() != null) {
         return rows;
       }

@@ -203,15 +203,19 @@ final class SessionCalls {
   /**
    * Keeps the optimizer from removing the unused columns and the order of a derived table, on which
    * the variables and locks of a statement depend, as in {@code FROM t, (SELECT @n := 0) AS start}.
+   * As in MySQL, a table that uses them is computed completely before the outer query reads it.
    */
   static LogicalPlan keep(LogicalPlan rows, Planning planning) {
+    boolean usesSession =
+        PlanTrees.expressions(rows).stream().anyMatch(SessionCall.class::isInstance);
     boolean matters =
-        (!planning.text().assignedVariables().isEmpty() && rows.exists(Sort.class::isInstance))
-            || PlanTrees.expressions(rows).stream().anyMatch(SessionCall.class::isInstance);
+        usesSession
+            || (!planning.text().assignedVariables().isEmpty()
+                && rows.exists(Sort.class::isInstance));
     return matters
         ? new Filter(
             new SessionCall(
-                "evaluate",
+                usesSession ? SessionCall.MATERIALIZE : "evaluate",
                 DataTypes.BooleanType,
                 (context, values) -> true,
                 new ArrayList<>(Trees.list(rows.output()))),

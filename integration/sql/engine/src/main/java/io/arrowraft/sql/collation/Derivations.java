@@ -51,6 +51,7 @@ final class Derivations {
   /** In ascending order of precedence. */
   private enum Strength {
     CONSTANT,
+    VARIABLE,
     JSON,
     /** In MySQL, a Unicode string has precedence over a latin1 string. */
     LATIN1_COLUMN,
@@ -72,7 +73,9 @@ final class Derivations {
         return strength.compareTo(other.strength) >= 0 ? this : other;
       }
       for (String binary : List.of(MysqlCollations.BINARY, Collation.UTF8MB4_BIN.sqlName())) {
-        if ((strength == Strength.COLUMN || strength == Strength.SYSTEM_COLUMN)
+        if ((strength == Strength.COLUMN
+                || strength == Strength.SYSTEM_COLUMN
+                || strength == Strength.VARIABLE)
             && (name.equals(binary) || other.name.equals(binary))) {
           return new Derivation(strength, binary);
         }
@@ -242,7 +245,9 @@ final class Derivations {
     } else if (value instanceof ScalarSubquery subquery) {
       return derive(subquery.plan().output().head());
     } else if (MysqlCollations.isCollate(value)) {
-      return new Derivation(Strength.EXPLICIT, value.children().last().eval(null).toString());
+      return new Derivation(
+          MysqlCollations.isVariable(value) ? Strength.VARIABLE : Strength.EXPLICIT,
+          value.children().last().eval(null).toString());
     } else if (value instanceof Cast && value.getTagValue(Cast.USER_SPECIFIED_CAST()).isDefined()) {
       return Derivation.NONE;
     }

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.control;
 
+import io.arrowraft.sql.collation.CollationRule;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.plan.BoundStatement;
 import io.arrowraft.sql.plan.PlannedStatement;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.Decimal;
+import org.apache.spark.unsafe.types.UTF8String;
 
 /** Plans and runs queries and DML. Thread-safe. */
 public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteExecutor writes) {
@@ -76,11 +78,13 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
       context.effects().undo();
     }
     QueryResult result = start(query.rows(), bound, context);
-    return query.into().isEmpty() ? result : assign(result, query.into().get(), context);
+    return query.into().isEmpty()
+        ? result
+        : assign(query.rows(), result, query.into().get(), context);
   }
 
   private static UpdateResult assign(
-      QueryResult result, List<String> variables, StatementContext context) {
+      QueryPlan query, QueryResult result, List<String> variables, StatementContext context) {
     try (RowStream rows = result.rows()) {
       InternalRow row = rows.next();
       if (row == null) {
@@ -90,7 +94,7 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
         return UpdateResult.NONE;
       }
       for (int i = 0; i < variables.size(); i++) {
-        context.effects().assign(variables.get(i), forVariable(row, i, result.columns().get(i)));
+        context.effects().assign(variables.get(i), forVariable(query, row, i, context));
       }
       if (rows.next() != null) {
         throw SqlError.MORE_THAN_ONE_ROW.exception("Result consisted of more than one row");
@@ -99,8 +103,17 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
     }
   }
 
-  private static SqlValue forVariable(InternalRow row, int position, ResultColumn column) {
+  private static SqlValue forVariable(
+      QueryPlan query, InternalRow row, int position, StatementContext context) {
+    ResultColumn column = query.columns().get(position);
     Object value = row.isNullAt(position) ? null : row.get(position, column.type());
+    if (value instanceof UTF8String text) {
+      Optional<String> collation =
+          CollationRule.ofColumns(query.resolved())
+              .get(position)
+              .filter(name -> !name.equals(context.session().collation()));
+      return new SqlValue(text.copy(), column.type(), collation);
+    }
     return column.wide() && value instanceof Decimal number
         ? SqlValue.ofDecimal(number.toJavaBigDecimal())
         : SqlValue.forVariable(value, column.type());
@@ -124,18 +137,17 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
             "SELECT (" + expression.source() + (mysql ? ") INTO @value" : ")"),
             expression.dialect(),
             expression.options());
-    QueryResult result;
     if (mysql) {
       BoundStatement bound = planner.plan(query, arguments, context);
-      result = start(((SessionQuery) bound.plan()).rows(), bound, context);
-    } else {
-      result = (QueryResult) execute(query, arguments, context);
+      QueryPlan plan = ((SessionQuery) bound.plan()).rows();
+      try (RowStream rows = start(plan, bound, context).rows()) {
+        return forVariable(plan, rows.next(), 0, context);
+      }
     }
+    QueryResult result = (QueryResult) execute(query, arguments, context);
     try (RowStream rows = result.rows()) {
       ResultColumn column = result.columns().get(0);
-      return column.wide()
-          ? forVariable(rows.next(), 0, column)
-          : new SqlValue(InternalRow.copyValue(rows.next().get(0, column.type())), column.type());
+      return new SqlValue(InternalRow.copyValue(rows.next().get(0, column.type())), column.type());
     }
   }
 }

@@ -386,6 +386,13 @@ final class MysqlArithmetic {
         count.foldable() && count.eval(null) instanceof Long wanted
             ? (int) Math.max(0, Math.min(Decimals.PRECISION_MAX, wanted))
             : Decimals.PRECISION_MAX;
+    if (count.foldable()
+        && count.eval(null) != null
+        && isDecimal(value)
+        && scaleMax > scale(value)) {
+      // The hidden digits of a quotient are cut at its shown scale: TRUNCATE(2 / 3, 6) is 0.6666.
+      return round(value, literal((long) scale(value)), mode);
+    }
     return WideDecimals.isWide(value)
         ? WideDecimals.round(value, count, scaleMax, mode)
         : Decimals.shown(

@@ -171,7 +171,8 @@ public final class MysqlFunctions {
           "GROUP_CONCAT with DISTINCT can sort only by its own arguments.");
     }
     List<SortOrder> keys = new ArrayList<>(order);
-    if (parts.size() > 1) {
+    // Without ORDER BY, MySQL returns the distinct values in ascending order.
+    if (parts.size() > 1 || order.isEmpty()) {
       parts.forEach(
           part ->
               keys.add(

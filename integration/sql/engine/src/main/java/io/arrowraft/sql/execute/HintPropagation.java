@@ -3,6 +3,7 @@ package io.arrowraft.sql.execute;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.execute.access.ScanHints;
 import io.arrowraft.sql.execute.runtime.SortComparators;
+import io.arrowraft.sql.plan.SessionCall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +62,9 @@ final class HintPropagation {
   ScanHints forInput(LogicalPlan node, ScanHints hints) {
     if (isTransparent(node)) {
       return hints;
+    } else if (SessionCall.materializes(node)) {
+      // Skipping or reordering rows would change the ranks that @n := @n + 1 assigns.
+      return hints.onlyColumns().alsoReading(node.references());
     } else if (node instanceof Project project) {
       return hints.map(inliner(project.projectList())).withColumns(node.references());
     } else if (node instanceof Filter filter) {

@@ -18,6 +18,7 @@ import io.arrowraft.sql.execute.runtime.LocalOperator;
 import io.arrowraft.sql.execute.runtime.LocalRow;
 import io.arrowraft.sql.execute.runtime.QueryRun;
 import io.arrowraft.sql.plan.PlanTrees;
+import io.arrowraft.sql.plan.SessionCall;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -189,7 +190,9 @@ final class OperatorCompiler {
           Trees.list(project.output()),
           input);
     } else if (node instanceof Filter filter) {
-      return operators.filter(filter.condition(), input);
+      return operators.filter(
+          filter.condition(),
+          SessionCall.materializes(node) ? operators.materialize(input) : input);
     } else if (node instanceof Sort) {
       return new SortOperator(input, hints, binder);
     } else if (node instanceof GlobalLimit limit) {

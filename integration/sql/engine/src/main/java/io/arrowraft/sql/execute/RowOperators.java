@@ -2,12 +2,14 @@ package io.arrowraft.sql.execute;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.execute.runtime.BufferMemory;
 import io.arrowraft.sql.execute.runtime.CatalystBinder;
 import io.arrowraft.sql.execute.runtime.LocalCursor;
 import io.arrowraft.sql.execute.runtime.LocalOperator;
 import io.arrowraft.sql.execute.runtime.LocalRow;
 import io.arrowraft.sql.execute.runtime.QueryRun;
 import io.arrowraft.sql.result.RowStream;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -80,6 +82,24 @@ final class RowOperators {
               }
               return row;
             });
+  }
+
+  /** Reads all rows of its input when it is opened. */
+  LocalOperator materialize(LocalOperator input) {
+    BufferMemory memory = new BufferMemory(run);
+    return unary(
+        input.output(),
+        input,
+        () -> null,
+        rows -> {
+          memory.clear();
+          List<LocalRow> all = new ArrayList<>();
+          for (LocalRow row = rows.next(); row != null; row = rows.next()) {
+            memory.add(row);
+            all.add(row);
+          }
+          return LocalCursor.of(all);
+        });
   }
 
   LocalOperator project(

@@ -9,6 +9,7 @@ import io.arrowraft.sql.text.StatementTemplate.Position;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -63,6 +64,10 @@ final class Parameters {
     return pinned.get(slot) || (value.value() == null && !nullable)
         ? new Literal(value.value(), value.type())
         : new ParameterSlot(slot, value.type(), nullable);
+  }
+
+  Optional<String> collation(int slot) {
+    return lifted.get(slot).value().collation();
   }
 
   boolean isDecimalOperand(int slot) {

@@ -122,7 +122,11 @@ public final class Planning {
 
   /** Returns a parameter of the statement's template. */
   public Expression parameter(int slot) {
-    return parameters.slot(slot);
+    Expression value = parameters.slot(slot);
+    return parameters
+        .collation(slot)
+        .map(name -> MysqlCollations.collateVariable(value, name))
+        .orElse(value);
   }
 
   /** See {@link StatementTemplate.Parameter#decimalOperand}. */

@@ -5,6 +5,8 @@ import io.arrowraft.sql.correlation.Placeholder;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.types.DataType;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
@@ -20,6 +22,12 @@ public final class SessionCall extends Placeholder {
     Object apply(StatementContext context, Object[] arguments);
   }
 
+  /**
+   * The name of a filter condition whose whole input must be computed before its first row is
+   * returned.
+   */
+  public static final String MATERIALIZE = "materialize";
+
   private final String name;
   private final DataType type;
   private final Body body;
@@ -34,6 +42,14 @@ public final class SessionCall extends Placeholder {
 
   public static boolean occursIn(Expression value) {
     return value.exists(SessionCall.class::isInstance);
+  }
+
+  /** Returns whether an operator is a filter on {@link #MATERIALIZE}. */
+  public static boolean materializes(LogicalPlan node) {
+    return node instanceof Filter filter
+        && filter
+            .condition()
+            .exists(part -> part instanceof SessionCall call && call.name.equals(MATERIALIZE));
   }
 
   public Body body() {

@@ -302,6 +302,7 @@ final class LiteralLifter {
   private void add(Token token, Parameter parameter) {
     SqlValue value = parameter.value();
     boolean nullSlot = value.value() == null && parameter.position() != Position.ROW_VALUE;
+    value.collation().ifPresent(collation -> key.append("?collate ").append(collation));
     key.append(parameter.decimalOperand() ? "?decimal" : "");
     key.append(nullSlot ? "?null " : "?").append(typeName(value.type())).append('?');
     out.add(token.with(Kind.PARAMETER, Integer.toString(parameters.size())));

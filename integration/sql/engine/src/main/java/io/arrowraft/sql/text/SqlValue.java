@@ -17,11 +17,16 @@ import org.apache.spark.unsafe.types.UTF8String;
  * A typed value: the argument of a placeholder, or the value of a variable.
  *
  * @param value in Catalyst's representation, such as {@code UTF8String}; null for NULL
+ * @param collation the collation of a string in a variable, unless it is that of the connection
  */
-public record SqlValue(Object value, DataType type) {
+public record SqlValue(Object value, DataType type, Optional<String> collation) {
   public static final SqlValue NULL = new SqlValue(null, DataTypes.NullType);
 
   private static final int DIGITS_MAX = 38;
+
+  public SqlValue(Object value, DataType type) {
+    this(value, type, Optional.empty());
+  }
 
   /** Returns a string, or NULL of type string. */
   public static SqlValue of(String text) {

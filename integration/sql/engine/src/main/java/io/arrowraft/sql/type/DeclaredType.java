@@ -38,7 +38,7 @@ public record DeclaredType(
 
   public static final int CHARACTER_BYTES_MAX = 4;
 
-  /** A wide decimal gives up fractional digits to keep this many integer digits. */
+  /** A wide decimal drops fractional digits to keep this many integer digits. */
   private static final int INTEGER_DIGITS_KEPT = 20;
 
   private static final String UNSIGNED = " unsigned";

@@ -59,6 +59,37 @@ class VariableTypesTest {
   }
 
   @Test
+  void outerQuerySeesTheAssignmentsForAllRowsOfADerivedTable() {
+    String ranks = "(SELECT id, @n := @n + 1 AS place FROM t ORDER BY amount DESC, id)";
+    for (String query :
+        List.of(
+            "SELECT place FROM $ r WHERE id = 2",
+            "WITH r AS $ SELECT place FROM r WHERE id = 2",
+            "SELECT place FROM t JOIN $ r USING (id) WHERE t.id = 2",
+            "SELECT place FROM $ r WHERE place = @n",
+            "SELECT place FROM $ r ORDER BY id LIMIT 1, 1")) {
+      sql.run("SET @n = 0");
+      assertThat(sql.rows(query.replace("$", ranks))).as(query).containsExactly("3");
+    }
+  }
+
+  @Test
+  void variableKeepsTheCollationOfItsValue() {
+    sql.run(
+        "CREATE TABLE tokens (token VARCHAR(9) COLLATE utf8mb4_bin PRIMARY KEY)",
+        "INSERT INTO tokens VALUES ('a')");
+    for (String assignment :
+        List.of("SET @v = 'a' COLLATE utf8mb4_bin", "SELECT token INTO @v FROM tokens")) {
+      sql.run("SET @v = 'a'");
+      assertThat(sql.rows("SELECT token FROM tokens WHERE @v = 'A'")).containsExactly("a");
+      sql.run(assignment);
+      assertThat(sql.rows("SELECT token FROM tokens WHERE @v = 'A'")).isEmpty();
+      assertThat(sql.rows("SELECT @v FROM tokens WHERE token = @v")).containsExactly("a");
+      sql.run("REPLACE INTO tokens VALUES (@v)", "UPDATE t SET s = @v");
+    }
+  }
+
+  @Test
   void rejectsAFractionThatIsReadAsAnInteger() {
     sql.run("SET @s = 0");
     assertThat(sql.fails(SqlError.INVALID_VALUE, "SELECT @s := @s + amount, @s + 1 FROM t"))

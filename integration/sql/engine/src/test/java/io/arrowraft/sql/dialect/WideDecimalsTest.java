@@ -52,6 +52,12 @@ class WideDecimalsTest {
   }
 
   @Test
+  void roundingDiscardsTheHiddenDigitsOfAQuotient() {
+    assertThat(sql.rows("SELECT truncate(id / 3, 6), round(id / 3, 6) * 100 FROM t WHERE id = 2"))
+        .containsExactly("0.6666|66.6700");
+  }
+
+  @Test
   void resultHasMoreDigitsThanATableCanStore() {
     String query = "SELECT w * 1000000000 / 3 AS x FROM t WHERE id = 2";
     assertThat(sql.rows(query)).containsExactly("3333333333." + "3".repeat(30));

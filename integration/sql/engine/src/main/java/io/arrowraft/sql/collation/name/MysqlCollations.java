@@ -128,12 +128,24 @@ public final class MysqlCollations {
 
   /** Returns {@code text COLLATE name}. {@code CollationRule} removes the call. */
   public static Expression collate(Expression text, String name) {
+    return call("collated", text, name);
+  }
+
+  /**
+   * Like {@link #collate}, for the collation that a variable has kept, over which a column's has
+   * precedence.
+   */
+  public static Expression collateVariable(Expression text, String name) {
+    return call("collatedVariable", text, name);
+  }
+
+  private static Expression call(String method, Expression text, String name) {
     Expression standard =
         new Literal(UTF8String.fromString(nameOf(named(name))), DataTypes.StringType);
     return new StaticInvoke(
         MysqlCollations.class,
         DataTypes.StringType,
-        "collated",
+        method,
         seq(List.of(text, standard)),
         seq(List.of()),
         true,
@@ -147,7 +159,19 @@ public final class MysqlCollations {
     return text;
   }
 
-  /** Returns whether an expression is the result of {@link #collate}. */
+  /** Evaluates {@link #collateVariable}. */
+  public static UTF8String collatedVariable(UTF8String text, UTF8String name) {
+    return text;
+  }
+
+  /** Returns whether an expression is the result of {@link #collateVariable}. */
+  public static boolean isVariable(Expression node) {
+    return isCollate(node) && ((StaticInvoke) node).functionName().equals("collatedVariable");
+  }
+
+  /**
+   * Returns whether an expression is the result of {@link #collate} or {@link #collateVariable}.
+   */
   public static boolean isCollate(Expression node) {
     return node instanceof StaticInvoke call && call.staticObject() == MysqlCollations.class;
   }
