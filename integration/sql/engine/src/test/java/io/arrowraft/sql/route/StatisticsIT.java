@@ -209,6 +209,6 @@ class StatisticsIT {
                     connection.client(), connection.readers(), TikvReadOptions.defaults(), 1, 1)
                 .collect(table, table.columns(), new RangeSize(1, 64 << 20, false))
                 .columns())
-        .hasSize(3);
+        .hasSize(4);
   }
 }
