@@ -19,38 +19,38 @@
   </licenses>
 
   <modules>
-    <module>kv-cluster/proto</module>
-    <module>kv-cluster/keys</module>
-    <module>kv-cluster/table</module>
-    <module>kv-cluster/runtime</module>
-    <module>kv-cluster/config</module>
-    <module>kv-cluster/rpc</module>
-    <module>kv-cluster/raft-core</module>
-    <module>kv-cluster/raft</module>
-    <module>kv-cluster/storage</module>
-    <module>kv-cluster/pd-client</module>
-    <module>kv-cluster/client-types</module>
-    <module>kv-cluster/kv-client</module>
-    <module>kv-cluster/catalog</module>
-    <module>kv-cluster/client</module>
+    <module>kv-cluster/base/proto</module>
+    <module>kv-cluster/base/keys</module>
+    <module>kv-cluster/base/schema</module>
+    <module>kv-cluster/base/runtime</module>
+    <module>kv-cluster/base/config</module>
+    <module>kv-cluster/base/rpc</module>
+    <module>kv-cluster/raft/core</module>
+    <module>kv-cluster/raft/group</module>
+    <module>kv-cluster/store/storage</module>
+    <module>kv-cluster/client/pd</module>
+    <module>kv-cluster/client/types</module>
+    <module>kv-cluster/client/kv</module>
+    <module>kv-cluster/client/tables</module>
+    <module>kv-cluster/client/java</module>
     <module>coprocessor-arrow/plan</module>
     <module>coprocessor-arrow/engine</module>
     <module>coprocessor-arrow/columnar</module>
-    <module>kv-cluster/server</module>
-    <module>kv-cluster/hosted</module>
+    <module>kv-cluster/store/server</module>
+    <module>kv-cluster/store/hosted</module>
     <module>pd</module>
     <module>coprocessor-arrow/read</module>
-    <module>spark-connector</module>
-    <module>integration/embedded</module>
-    <module>kv-cluster/backup</module>
-    <module>integration/dashboard</module>
+    <module>spark-connector/connector</module>
+    <module>integration/tools/embedded</module>
+    <module>kv-cluster/client/backup</module>
+    <module>integration/tools/dashboard</module>
     <module>integration/testing/simulation</module>
-    <module>integration/tpch</module>
-    <module>integration/sql/engine</module>
-    <module>integration/sql/mysql</module>
-    <module>integration/sql/flight</module>
-    <module>integration/sql/replicate</module>
-    <module>integration/cli</module>
+    <module>integration/tools/tpch</module>
+    <module>integration/sql-server/engine</module>
+    <module>integration/sql-server/mysql</module>
+    <module>integration/sql-server/flight</module>
+    <module>integration/sql-server/replicate</module>
+    <module>integration/tools/cli</module>
     <module>integration/examples</module>
     <module>integration/testing/e2e</module>
   </modules>
@@ -145,7 +145,7 @@
       <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><version>${record-builder.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-keys</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-rpc</artifactId><version>${project.version}</version></dependency>
@@ -157,7 +157,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client-types</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
-      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-catalog</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tables</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-hosted</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-backup</artifactId><version>${project.version}</version></dependency>
@@ -340,7 +340,7 @@
               <goals><goal>read-project-properties</goal></goals>
               <configuration>
                 <files>
-                  <file>${maven.multiModuleProjectDirectory}/spark-connector/src/main/resources/io/arrowraft/spark/version/supported.properties</file>
+                  <file>${maven.multiModuleProjectDirectory}/spark-connector/connector/src/main/resources/io/arrowraft/spark/version/supported.properties</file>
                 </files>
               </configuration>
             </execution>

@@ -24,7 +24,7 @@ updates:
     schedule:
       interval: monthly
   - package-ecosystem: pip
-    directories: [/.ci, /notebooks, /integration/python, /integration/testing/clients/python]
+    directories: [/.ci, /notebooks, /spark-connector/python, /integration/testing/clients/python]
     schedule:
       interval: monthly
   - package-ecosystem: gomod

@@ -14,7 +14,7 @@
   <description>Plan nodes and expressions that a client sends to a coprocessor, and their codec</description>
 
   <dependencies>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
   </dependencies>

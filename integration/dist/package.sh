@@ -20,7 +20,7 @@ mkdir -p "$root/lib" "$root/spark"
 class_path=''
 IFS=:
 set -f
-for jar in $(cat "$home/integration/cli/target/classpath.txt"); do
+for jar in $(cat "$home/integration/tools/cli/target/classpath.txt"); do
   case $jar in
     /*) ;;
     *) jar=$home/$jar ;;
@@ -36,9 +36,9 @@ unset IFS
 set +f
 printf '%s\n' "$class_path" >"$root/lib/class-path"
 
-cp "$home/spark-connector/target/$connector" "$root/spark/"
-cp -R "$home/integration/cli/src/main/dashboards" "$root/dashboards"
-cp "$home/LICENSE" "$home/NOTICE" "$home/integration/cli/target/THIRD-PARTY.txt" "$root/"
+cp "$home/spark-connector/connector/target/$connector" "$root/spark/"
+cp -R "$home/integration/tools/cli/src/main/dashboards" "$root/dashboards"
+cp "$home/LICENSE" "$home/NOTICE" "$home/integration/tools/cli/target/THIRD-PARTY.txt" "$root/"
 cp -R "$home/integration/docs" "$root/docs"
 cp "$here/launch.sh" "$root/lib/"
 cp "$here/tarball/arrowraft" "$root/"
@@ -58,7 +58,7 @@ mv -f "$work/tarball" "$target/$name.tar.gz"
 
 # Build the wheel with the same connector jar. pip downloads the wheel's build dependencies.
 if command -v python3 >/dev/null &&
-  python3 -m pip wheel --quiet --disable-pip-version-check --no-deps --wheel-dir "$work/wheel" "$home/integration/python" >"$work/pip" 2>&1; then
+  python3 -m pip wheel --quiet --disable-pip-version-check --no-deps --wheel-dir "$work/wheel" "$home/spark-connector/python" >"$work/pip" 2>&1; then
   mv -f "$work"/wheel/*.whl "$target/"
 else
   printf 'arrowraft: Skipping the Python wheel, because python3 -m pip could not build it: %s\n' \

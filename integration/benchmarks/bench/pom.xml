@@ -26,7 +26,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-server</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId></dependency>
     <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>

@@ -84,7 +84,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-rpc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><scope>test</scope></dependency>

@@ -26,7 +26,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft-core</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-table</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-storage</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-storage</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd-client</artifactId></dependency>

@@ -30,7 +30,7 @@ KEYS = {
 
 
 def start_spark(address: str) -> SparkSession:
-    entries = (tpch.HOME / "integration/cli/target/classpath.txt").read_text().strip().split(os.pathsep)
+    entries = (tpch.HOME / "integration/tools/cli/target/classpath.txt").read_text().strip().split(os.pathsep)
     driver = next(entry for entry in entries if "mariadb-java-client" in entry)
     settings = {
         "spark.driver.memory": "3g",

@@ -50,7 +50,7 @@ def select(spark: SparkSession, system: System) -> None:
 
 
 def connector_jar() -> Path:
-    jars = sorted((HOME / "spark-connector/target").glob("*-shaded.jar"))
+    jars = sorted((HOME / "spark-connector/connector/target").glob("*-shaded.jar"))
     if len(jars) != 1:
         raise SystemExit("The connector jar is missing. Run `mvn -DskipTests package` first.")
     return jars[0]
@@ -82,7 +82,7 @@ def start_spark(address: str, comet: Path, warehouse: str, cores: int) -> SparkS
 def query_texts(spark: SparkSession, numbers: list[int]) -> dict[int, str]:
     """Returns the queries of the Java benchmarks, from the launcher's class path."""
     gateway, java = spark.sparkContext._gateway, spark.sparkContext._jvm.java
-    entries = (HOME / "integration/cli/target/classpath.txt").read_text().strip().split(os.pathsep)
+    entries = (HOME / "integration/tools/cli/target/classpath.txt").read_text().strip().split(os.pathsep)
     urls = gateway.new_array(java.net.URL, len(entries))
     for index, entry in enumerate(entries):
         urls[index] = java.net.URL((HOME / entry).as_uri() + ("/" if (HOME / entry).is_dir() else ""))

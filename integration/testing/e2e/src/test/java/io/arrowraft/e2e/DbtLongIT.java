@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the dbt project in {@code integration/python/tests/dbt}, which the manual describes. */
+/** Runs the dbt project in {@code spark-connector/python/tests/dbt}, which the manual describes. */
 @Tag("nightly")
 class DbtLongIT {
   private static final Path HOME = LocalCluster.launcher().getParent();
-  private static final Path PROJECT = HOME.resolve("integration/python/tests/dbt");
+  private static final Path PROJECT = HOME.resolve("spark-connector/python/tests/dbt");
 
   @Test
   void buildsSeedsViewsTablesIncrementalModelsAndSnapshotsRepeatedly(
@@ -33,7 +33,7 @@ class DbtLongIT {
             "pip",
             "install",
             "--quiet",
-            HOME.resolve("integration/python").toString(),
+            HOME.resolve("spark-connector/python").toString(),
             "pyspark==" + PySpark.DOCUMENTED_VERSION + ".*",
             "dbt-core==1.10.*",
             "dbt-spark==1.9.*"));

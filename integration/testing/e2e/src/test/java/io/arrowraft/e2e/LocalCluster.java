@@ -127,7 +127,7 @@ public final class LocalCluster implements AutoCloseable {
     Path launcher = home.resolve("arrowraft");
     if (!hasClassArchive) {
       // Otherwise, the first server would create the archive within the timeout of its start.
-      Program.run(home.resolve("integration/cli/target"), launcher, "pd", "--help");
+      Program.run(home.resolve("integration/tools/cli/target"), launcher, "pd", "--help");
       hasClassArchive = true;
     }
     return launcher;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One PySpark version in its own virtual environment, together with the {@code integration/python}
+ * One PySpark version in its own virtual environment, together with the {@code spark-connector/python}
  * package.
  */
 final class PySpark {
@@ -29,7 +29,7 @@ final class PySpark {
 
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:2379";
   private static final Path HOME = LocalCluster.launcher().getParent();
-  private static final Path PACKAGE = HOME.resolve("integration/python");
+  private static final Path PACKAGE = HOME.resolve("spark-connector/python");
   private static final Path NOTEBOOKS = HOME.resolve("notebooks");
 
   private final Path folder;

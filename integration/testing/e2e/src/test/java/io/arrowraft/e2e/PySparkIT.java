@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a new user's experience in Python: installs the {@code integration/python} package with
+ * Tests a new user's experience in Python: installs the {@code spark-connector/python} package with
  * PySpark, then runs its tests, the examples of the manual ({@code test_manual.py}) and the
  * notebooks.
  */

@@ -1,0 +1,86 @@
+package io.arrowraft.sql.mysql;
+
+import io.arrowraft.sql.testing.ExternalProgram;
+import io.arrowraft.sql.testing.SqlFixture;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Runs the applications in {@code src/test/python} and {@code src/test/go}, which use unmodified
+ * drivers and frameworks. Each gets an empty namespace and a user with a password.
+ */
+@Timeout(1200) // The first run installs packages and compiles Go's standard library.
+class ApplicationsIT {
+  private static final Path SOURCES =
+      Path.of(System.getProperty("arrowraft.home"), "integration/sql-server/mysql/src/test");
+  private static final String PASSWORD = "secret";
+
+  private final MysqlFixture server = MysqlFixture.shared();
+  private final String namespace = SqlFixture.newNamespace();
+  private final Map<String, String> environment =
+      Map.of(
+          "MYSQL_HOST",
+          MysqlFixture.HOST,
+          "MYSQL_PORT",
+          String.valueOf(server.port()),
+          "MYSQL_USER",
+          server.newUser(namespace, PASSWORD),
+          "MYSQL_PASSWORD",
+          PASSWORD,
+          "MYSQL_DATABASE",
+          namespace,
+          "PYTHONDONTWRITEBYTECODE",
+          "1");
+
+  @Test
+  void djangoMigratesAndRunsItsOrm() throws Exception {
+    pytest("django_library");
+  }
+
+  @Test
+  void sqlAlchemyRunsItsOrmAndReflectsTables() throws Exception {
+    pytest("sqlalchemy_shop");
+  }
+
+  @Test
+  void goDriverRunsStatementsAndTransactions() throws Exception {
+    ExternalProgram go = new ExternalProgram("go", SOURCES.resolve("go"), environment);
+    go.require("mod", "download");
+    go.run("test", "-count=1", "-vet=off", ".").success();
+  }
+
+  @Test
+  @Tag("nightly")
+  void sqlAlchemyDialectSuitePassesWithItsListedExclusions() throws Exception {
+    try (Connection root = server.connectTo(namespace)) {
+      MysqlFixture.run(root, "CREATE DATABASE test_schema");
+    }
+    pytest(
+        "sqlalchemy_suite",
+        "--dburi=mysql+pymysql://root@%s:%d/%s"
+            .formatted(MysqlFixture.HOST, server.port(), namespace));
+  }
+
+  @Test
+  @Tag("nightly")
+  void phpMyAdminBrowsesEditsAndExports() throws Exception {
+    new ExternalProgram("php").require("-l", "/usr/share/phpmyadmin/index.php");
+    pytest("phpmyadmin");
+  }
+
+  private void pytest(String application, String... options) throws Exception {
+    List<String> arguments =
+        new ArrayList<>(List.of("-m", "pytest", "-pno:cacheprovider", "--tb=short"));
+    arguments.addAll(List.of(options));
+    ExternalProgram.python("mysql-clients", SOURCES.resolve("python/requirements.txt"))
+        .in(SOURCES.resolve("python").resolve(application), environment)
+        .run(arguments, "")
+        .success();
+  }
+}

@@ -1,0 +1,57 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.arrowraft</groupId>
+    <artifactId>arrowraft</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>arrowraft-embedded</artifactId>
+  <name>Arrowraft :: embedded</name>
+  <description>An in-process cluster for tests, served over gRPC on free ports</description>
+
+  <dependencies>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-server</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-storage</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-rpc</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-hosted</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd-client</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>dependency-direction</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
+                  <excludes>
+                    <exclude>org.apache.spark:*:*:*:compile</exclude>
+                    <exclude>org.junit.*:*:*:*:compile</exclude>
+                  </excludes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,52 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.arrowraft</groupId>
+    <artifactId>arrowraft</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>arrowraft-runtime</artifactId>
+  <name>Arrowraft :: runtime</name>
+  <description>Event loops, clocks and RPC interfaces shared by the client, the store and the placement driver</description>
+
+  <dependencies>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-keys</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>dependency-direction</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
+                  <excludes>
+                    <exclude>io.arrowraft:*:*:*:compile</exclude>
+                    <exclude>io.grpc:*:*:*:compile</exclude>
+                    <exclude>org.rocksdb:*:*:*:compile</exclude>
+                    <exclude>org.apache.arrow:*:*:*:compile</exclude>
+                  </excludes>
+                  <includes>
+                    <include>io.arrowraft:arrowraft-keys</include>
+                  </includes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,59 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.arrowraft</groupId>
+    <artifactId>arrowraft</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>arrowraft-client</artifactId>
+  <name>Arrowraft :: client</name>
+  <description>Java client: raw, transactional and table API</description>
+
+  <properties>
+    <!-- The Javadoc jar shows only the supported API. -->
+    <excludePackageNames>io.arrowraft.client.internal.*</excludePackageNames>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tables</artifactId></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>dependency-direction</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
+                  <excludes>
+                    <exclude>org.rocksdb:*:*:*:compile</exclude>
+                    <exclude>org.apache.arrow:*:*:*:compile</exclude>
+                    <exclude>org.apache.spark:*:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-raft:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-raft-core:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
+                    <exclude>io.arrowraft:arrowraft-pd:*:*:compile</exclude>
+                  </excludes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
