@@ -2,9 +2,9 @@ package io.arrowraft.bench;
 
 import io.arrowraft.bench.targets.UpCluster;
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.rows.TableHandle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql;
 
+import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.sql.text.SqlText;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.arrowraft.sql;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.execute.runtime.BufferMemory;
+import io.arrowraft.sql.execute.local.runtime.BufferMemory;
 import io.arrowraft.sql.result.ArrowBatches;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;

@@ -3,9 +3,9 @@ package io.arrowraft.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
-import io.arrowraft.sql.text.Dialect;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,8 +2,8 @@ package io.arrowraft.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SqlText;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

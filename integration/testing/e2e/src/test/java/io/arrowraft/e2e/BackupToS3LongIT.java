@@ -3,15 +3,15 @@ package io.arrowraft.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.StoredRow;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.StoredRow;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,6 @@ package io.arrowraft.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.catalog.stage.StageWriter;
 import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.TableDefinition;
@@ -25,6 +24,7 @@ import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;

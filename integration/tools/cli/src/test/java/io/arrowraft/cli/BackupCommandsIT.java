@@ -4,11 +4,11 @@ import static io.arrowraft.cli.Commands.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.StoredRow;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.StoredRow;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
@@ -19,6 +18,7 @@ import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.region.RegionRequest;
 import io.arrowraft.proto.kvrpcpb.MvccGetByKeyRequest;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.table.ChangeRetention;
 import io.arrowraft.table.DataType;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
@@ -16,6 +14,8 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.ServiceSafePoint;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.row.TableKeys;
 import java.nio.file.Path;

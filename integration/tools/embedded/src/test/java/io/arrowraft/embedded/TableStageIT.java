@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.lease.SchemaLease;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.catalog.stage.StageWriter;
 import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.KeyValue;
@@ -24,6 +22,8 @@ import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.proto.importsst.MultiIngestRequest;
 import io.arrowraft.proto.ingest.CopyToReplicasRequest;
 import io.arrowraft.proto.kvrpcpb.PrewriteRequest;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.rpc.grpc.GrpcRpcClient;
 import io.arrowraft.rpc.grpc.GrpcTransportOptions;
 import io.arrowraft.runtime.Environment;

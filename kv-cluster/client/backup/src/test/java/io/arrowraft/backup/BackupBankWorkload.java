@@ -1,10 +1,10 @@
 package io.arrowraft.backup;
 
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,7 +1,6 @@
 package io.arrowraft.client;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
@@ -12,6 +11,7 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.ClusterTime;
 import io.arrowraft.kv.txn.TransactionMode;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.rows.TableHandle;
 import java.time.Instant;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;

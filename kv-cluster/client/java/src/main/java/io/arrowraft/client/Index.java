@@ -1,8 +1,8 @@
 package io.arrowraft.client;
 
-import io.arrowraft.catalog.row.IndexHandle;
-import io.arrowraft.catalog.row.RowQuery;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.rows.IndexHandle;
+import io.arrowraft.rows.RowQuery;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.arrowraft.client;
 
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.RowQuery;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.RowQuery;
 import java.util.Optional;
 import java.util.function.Predicate;
 

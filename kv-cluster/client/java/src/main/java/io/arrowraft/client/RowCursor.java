@@ -1,9 +1,9 @@
 package io.arrowraft.client;
 
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.StoredRow;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.StoredRow;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

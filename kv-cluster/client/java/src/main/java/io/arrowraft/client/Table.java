@@ -1,8 +1,5 @@
 package io.arrowraft.client;
 
-import io.arrowraft.catalog.row.LoadOptions;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.ColumnName;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
@@ -11,6 +8,9 @@ import io.arrowraft.client.internal.mapping.KeyArguments;
 import io.arrowraft.client.internal.mapping.RowMapping;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.rows.LoadOptions;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.TableSchema;
 import java.util.Collection;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.arrowraft.client;
 
-import io.arrowraft.catalog.row.StoredRow;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.internal.mapping.KeyArguments;
 import io.arrowraft.client.internal.mapping.RowMapping;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.rows.StoredRow;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

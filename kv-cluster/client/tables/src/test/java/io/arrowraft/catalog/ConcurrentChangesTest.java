@@ -5,8 +5,6 @@ import static io.arrowraft.catalog.SchemaChangeFixture.BY_MAIL;
 import static io.arrowraft.catalog.SchemaChangeFixture.PEOPLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
@@ -16,6 +14,8 @@ import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.CommitModes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.fake.FakeCluster;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.change.JobProgress;
 import io.arrowraft.catalog.change.SchemaJob;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.kv.fake.VirtualWorld;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.SchemaState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -3,13 +3,13 @@ package io.arrowraft.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.record.BackReference;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.kv.fake.FakeCluster;
 import io.arrowraft.kv.fake.VirtualWorld;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableConstraint.ForeignKey;

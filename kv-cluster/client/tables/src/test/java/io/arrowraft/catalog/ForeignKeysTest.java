@@ -7,7 +7,6 @@ import static io.arrowraft.catalog.SchemaChangeFixture.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.change.SchemaJob;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
@@ -17,6 +16,7 @@ import io.arrowraft.kv.fake.VirtualWorld;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint.ReferentialAction;

@@ -1,13 +1,13 @@
 package io.arrowraft.catalog;
 
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.StoredRow;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.StoredRow;
+import io.arrowraft.rows.TableHandle;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

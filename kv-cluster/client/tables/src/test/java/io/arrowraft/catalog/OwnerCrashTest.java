@@ -9,14 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.change.SchemaJob;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.kv.fake.CrashingConnections;
 import io.arrowraft.kv.fake.FakeCluster;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableConstraint;

@@ -5,13 +5,13 @@ import static io.arrowraft.catalog.SchemaChangeFixture.person;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.change.SchemaJob;
 import io.arrowraft.catalog.lease.SchemaLease;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.time.Duration;

@@ -11,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.change.JobProgress;
 import io.arrowraft.catalog.change.SchemaJob;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;

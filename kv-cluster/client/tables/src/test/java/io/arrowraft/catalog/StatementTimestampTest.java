@@ -5,12 +5,12 @@ import static io.arrowraft.catalog.SchemaChangeFixture.assertFails;
 import static io.arrowraft.catalog.SchemaChangeFixture.person;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.catalog.row.RowQuery;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.Savepoint;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.rows.RowQuery;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package io.arrowraft.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.catalog.row.KeyedRow;
-import io.arrowraft.catalog.row.TableWriteBatch;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.rows.KeyedRow;
+import io.arrowraft.rows.TableWriteBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;

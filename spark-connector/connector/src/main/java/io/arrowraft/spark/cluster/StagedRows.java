@@ -2,13 +2,13 @@ package io.arrowraft.spark.cluster;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.record.StreamMarkers;
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.StoredRow;
 import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.StoredRow;
 import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.error.ClusterFailures;

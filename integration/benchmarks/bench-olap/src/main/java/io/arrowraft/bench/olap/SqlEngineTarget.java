@@ -2,11 +2,11 @@ package io.arrowraft.bench.olap;
 
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.SqlSession;
-import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.command.account.SqlAccounts;
 import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;
-import io.arrowraft.sql.text.Dialect;
 import io.arrowraft.tpch.TpchTables;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;

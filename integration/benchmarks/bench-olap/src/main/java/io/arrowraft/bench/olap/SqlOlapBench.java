@@ -1,6 +1,6 @@
 package io.arrowraft.bench.olap;
 
-import io.arrowraft.sql.text.Dialect;
+import io.arrowraft.sql.parser.text.Dialect;
 import java.nio.file.Path;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;

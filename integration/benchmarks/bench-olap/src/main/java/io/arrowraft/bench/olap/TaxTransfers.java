@@ -1,9 +1,9 @@
 package io.arrowraft.bench.olap;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;
 import java.math.BigDecimal;

@@ -1,8 +1,8 @@
 package io.arrowraft.bench.olap;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.tpch.TpchTables;
 import io.trino.tpch.TpchTable;
 import java.io.BufferedReader;

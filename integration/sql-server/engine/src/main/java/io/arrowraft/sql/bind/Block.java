@@ -1,9 +1,9 @@
 package io.arrowraft.sql.bind;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.sql.dialect.MysqlFunctions;
-import io.arrowraft.sql.plan.PlanTrees;
-import io.arrowraft.sql.syntax.Expr;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.optimize.PlanTrees;
+import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.HashMap;

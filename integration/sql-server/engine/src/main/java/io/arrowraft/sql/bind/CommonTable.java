@@ -3,11 +3,11 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.sql.correlation.FirstOccurrence;
-import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.syntax.Query;
+import io.arrowraft.sql.expression.correlation.FirstOccurrence;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.parser.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.bind;
 
-import io.arrowraft.sql.dialect.MysqlFunctions;
-import io.arrowraft.sql.dialect.WideDecimals;
-import io.arrowraft.sql.plan.Planning;
-import io.arrowraft.sql.syntax.Expr;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.WideDecimals;
+import io.arrowraft.sql.optimize.Planning;
+import io.arrowraft.sql.parser.Expr;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

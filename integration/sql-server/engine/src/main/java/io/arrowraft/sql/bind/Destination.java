@@ -1,7 +1,7 @@
 package io.arrowraft.sql.bind;
 
-import io.arrowraft.sql.dialect.MysqlFunctions;
-import io.arrowraft.sql.dialect.WideDecimals;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.WideDecimals;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 
 /**

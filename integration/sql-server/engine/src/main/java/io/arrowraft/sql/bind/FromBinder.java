@@ -2,13 +2,13 @@ package io.arrowraft.sql.bind;
 
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
-import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.plan.Planning;
-import io.arrowraft.sql.syntax.From;
-import io.arrowraft.sql.syntax.Query;
-import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.optimize.Planning;
+import io.arrowraft.sql.parser.From;
+import io.arrowraft.sql.parser.Query;
+import io.arrowraft.sql.parser.text.SqlText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.bind;
 
-import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -5,11 +5,11 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.sql.dialect.MysqlFunctions;
-import io.arrowraft.sql.dialect.WideDecimals;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.plan.PlanTrees;
-import io.arrowraft.sql.plan.Planning;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.WideDecimals;
+import io.arrowraft.sql.optimize.PlanTrees;
+import io.arrowraft.sql.optimize.Planning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.sql.dialect.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

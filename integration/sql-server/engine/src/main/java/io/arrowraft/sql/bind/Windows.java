@@ -3,11 +3,11 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.sql.dialect.MysqlFunctions;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.plan.PlanTrees;
-import io.arrowraft.sql.syntax.Expr;
+import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.optimize.PlanTrees;
+import io.arrowraft.sql.parser.Expr;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

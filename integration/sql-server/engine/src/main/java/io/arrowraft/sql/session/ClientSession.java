@@ -1,14 +1,13 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.kv.coprocessor.QueryTag;
-import io.arrowraft.sql.activity.ServerActivity;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.SqlErrors;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.result.UpdateResult;
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.text.SqlValue;
-import io.arrowraft.sql.text.SyntaxOption;
+import io.arrowraft.sql.session.activity.ServerActivity;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;

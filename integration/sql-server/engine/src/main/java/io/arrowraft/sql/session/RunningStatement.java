@@ -1,16 +1,16 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.Savepoint;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.WritableTransaction;
-import io.arrowraft.sql.activity.StatementTrace;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.text.StatementDigest;
+import io.arrowraft.sql.parser.text.StatementDigest;
+import io.arrowraft.sql.session.activity.StatementTrace;
 import io.arrowraft.table.TableName;
 import java.time.Duration;
 import java.time.Instant;

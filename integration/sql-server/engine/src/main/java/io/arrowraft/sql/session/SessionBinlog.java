@@ -2,12 +2,12 @@ package io.arrowraft.sql.session;
 
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.KvClient;
-import io.arrowraft.sql.binlog.BinlogPosition;
-import io.arrowraft.sql.binlog.BinlogState;
-import io.arrowraft.sql.binlog.StoredBinlog;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.session.binlog.BinlogPosition;
+import io.arrowraft.sql.session.binlog.BinlogState;
+import io.arrowraft.sql.session.binlog.StoredBinlog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

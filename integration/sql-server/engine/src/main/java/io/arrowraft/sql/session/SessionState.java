@@ -1,11 +1,11 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.sql.activity.ServerActivity;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.SqlValue;
-import io.arrowraft.sql.text.SyntaxOption;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.parser.text.SyntaxOption;
+import io.arrowraft.sql.session.activity.ServerActivity;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;

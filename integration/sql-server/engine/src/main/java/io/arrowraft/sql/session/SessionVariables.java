@@ -2,8 +2,8 @@ package io.arrowraft.sql.session;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.text.SqlValue;
-import io.arrowraft.sql.text.SyntaxOption;
+import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.parser.text.SyntaxOption;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.Set;

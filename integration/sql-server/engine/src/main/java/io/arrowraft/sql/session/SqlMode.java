@@ -1,6 +1,6 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.sql.text.SyntaxOption;
+import io.arrowraft.sql.parser.text.SyntaxOption;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.WritableTransaction;
-import io.arrowraft.sql.activity.StatementTrace;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.text.SqlText;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.session.activity.StatementTrace;
 import io.arrowraft.table.TableName;
 import java.util.concurrent.CompletionStage;
 

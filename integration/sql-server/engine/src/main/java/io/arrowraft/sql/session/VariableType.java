@@ -1,6 +1,6 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.sql.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MysqlCollations;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.ZoneId;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.testing;
 
+import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlUser;
-import io.arrowraft.sql.text.Dialect;
 import java.util.function.BiPredicate;
 
 /** A user who has the privileges on the tables of one namespace that a predicate accepts. */

@@ -2,13 +2,13 @@ package io.arrowraft.sql.flight;
 
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.SqlValue;
-import io.arrowraft.sql.text.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

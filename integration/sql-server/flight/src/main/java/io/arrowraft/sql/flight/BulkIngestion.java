@@ -1,11 +1,11 @@
 package io.arrowraft.sql.flight;
 
 import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.metadata.CatalogReader;
+import io.arrowraft.sql.execute.write.Ingestion;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.SqlCommand;
-import io.arrowraft.sql.write.Ingestion;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.error.SchemaException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.flight;
 
 import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.sql.metadata.CatalogReader;
-import io.arrowraft.sql.metadata.TableKey;
-import io.arrowraft.sql.metadata.ViewText;
+import io.arrowraft.sql.catalog.metadata.CatalogReader;
+import io.arrowraft.sql.catalog.metadata.TableKey;
+import io.arrowraft.sql.catalog.metadata.ViewText;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableConstraint.ForeignKey;

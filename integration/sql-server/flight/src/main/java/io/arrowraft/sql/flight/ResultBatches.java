@@ -1,9 +1,9 @@
 package io.arrowraft.sql.flight;
 
+import io.arrowraft.sql.execute.route.WideRows;
 import io.arrowraft.sql.result.ArrowBatches;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.sql.route.WideRows;
 import io.micrometer.core.instrument.Counter;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.apache.arrow.flight.SessionOptionValueFactory.makeSessionOptio
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.parser.text.Token;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

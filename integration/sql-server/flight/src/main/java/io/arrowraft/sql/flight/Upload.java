@@ -1,8 +1,8 @@
 package io.arrowraft.sql.flight;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.result.RowStream;
-import io.arrowraft.sql.text.SqlValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;

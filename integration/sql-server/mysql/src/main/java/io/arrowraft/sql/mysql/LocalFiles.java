@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql;
 
+import io.arrowraft.sql.command.load.ClientFiles;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.load.ClientFiles;
 import io.arrowraft.sql.mysql.wire.ClientSocket;
 import io.arrowraft.sql.mysql.wire.PacketReader;
 import io.arrowraft.sql.mysql.wire.PacketWriter;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql;
 
-import io.arrowraft.sql.collation.name.NumberedCollation;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.collation.name.NumberedCollation;
 import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.Payload;
 

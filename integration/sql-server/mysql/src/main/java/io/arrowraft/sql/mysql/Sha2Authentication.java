@@ -1,6 +1,6 @@
 package io.arrowraft.sql.mysql;
 
-import io.arrowraft.sql.account.SqlAccounts;
+import io.arrowraft.sql.command.account.SqlAccounts;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.mysql.wire.ClientSocket;
 import io.arrowraft.sql.mysql.wire.PacketWriter;

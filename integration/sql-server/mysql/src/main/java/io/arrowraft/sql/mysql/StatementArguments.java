@@ -7,7 +7,7 @@ import io.arrowraft.sql.mysql.value.ArgumentDecoder;
 import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ConnectionMemory;
 import io.arrowraft.sql.mysql.wire.Payload;
-import io.arrowraft.sql.text.SqlValue;
+import io.arrowraft.sql.parser.text.SqlValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

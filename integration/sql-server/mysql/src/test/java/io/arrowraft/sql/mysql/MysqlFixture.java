@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.SqlEngine;
+import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
-import io.arrowraft.sql.text.Dialect;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.Connection;
 import java.sql.DriverManager;

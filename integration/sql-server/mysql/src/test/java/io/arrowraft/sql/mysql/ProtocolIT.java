@@ -15,13 +15,13 @@ import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_SEND_LONG_DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.sql.collation.name.NumberedCollation;
 import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.expression.collation.name.NumberedCollation;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
+import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
-import io.arrowraft.sql.text.Dialect;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -7,7 +7,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.kv.job.ReportedJob;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.sql.SqlEngine;
-import io.arrowraft.sql.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MysqlCollations;
 import io.arrowraft.sql.replicate.apply.PendingWrites;
 import io.arrowraft.sql.replicate.schema.SourceSchemas;
 import io.arrowraft.sql.replicate.schema.SourceTable;

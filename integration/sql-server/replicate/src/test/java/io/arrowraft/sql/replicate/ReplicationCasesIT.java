@@ -3,6 +3,7 @@ package io.arrowraft.sql.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.replicate.binlog.SourceLog;
 import io.arrowraft.sql.replicate.source.SourceAddress;
 import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
@@ -13,7 +14,6 @@ import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
-import io.arrowraft.sql.text.Dialect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

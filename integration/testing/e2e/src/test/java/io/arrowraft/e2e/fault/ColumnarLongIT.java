@@ -3,7 +3,6 @@ package io.arrowraft.e2e.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.OutcomeUnknownException;
@@ -25,6 +24,7 @@ import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.kv.coprocessor.ReplicaRouting.Replica;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;

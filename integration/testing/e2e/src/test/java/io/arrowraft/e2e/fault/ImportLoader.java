@@ -1,12 +1,12 @@
 package io.arrowraft.e2e.fault;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.util.Iterator;

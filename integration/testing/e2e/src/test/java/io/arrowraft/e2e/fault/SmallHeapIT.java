@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.LoadOptions;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.RoutingException;
+import io.arrowraft.rows.LoadOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
 import io.arrowraft.client.data.Row;
@@ -13,6 +12,7 @@ import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.FaultLoad;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.io.IOException;
 import java.nio.file.Files;

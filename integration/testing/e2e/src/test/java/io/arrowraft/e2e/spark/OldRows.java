@@ -3,11 +3,11 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,12 +1,12 @@
 package io.arrowraft.e2e.spark;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.LoadOptions;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.rows.LoadOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.row.TableKeys;
 import java.math.BigDecimal;

@@ -2,9 +2,9 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.e2e.SharedTestCluster;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.catalog.row.LoadOptions;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.e2e.spark.RandomQueries.Operator;
 import io.arrowraft.e2e.spark.RandomQueries.Query;
 import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.rows.LoadOptions;
+import io.arrowraft.rows.TableHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.rows.TableHandle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexSchema;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.catalog.row.TableHandle;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.Partitioning;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

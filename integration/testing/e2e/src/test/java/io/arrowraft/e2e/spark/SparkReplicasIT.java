@@ -3,7 +3,6 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.e2e.ConditionPoller;
@@ -11,6 +10,7 @@ import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.catalog.row.LoadOptions;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.e2e.ConditionPoller;
+import io.arrowraft.rows.LoadOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.util.Map;

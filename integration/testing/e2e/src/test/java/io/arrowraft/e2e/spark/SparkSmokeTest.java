@@ -5,13 +5,13 @@ import static io.arrowraft.e2e.spark.ParquetComparisonTestBase.total;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.Program;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.threads.OpenResources;
 import java.io.IOException;
 import java.nio.file.Path;

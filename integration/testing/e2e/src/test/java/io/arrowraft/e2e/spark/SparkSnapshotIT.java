@@ -3,8 +3,8 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.e2e.ConditionPoller;
+import io.arrowraft.rows.TableHandle;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.e2e.spark.RandomStatements.ClientWrite;
 import io.arrowraft.e2e.spark.RandomStatements.Statement;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;

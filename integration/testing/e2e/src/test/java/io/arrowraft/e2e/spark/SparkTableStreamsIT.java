@@ -5,7 +5,6 @@ import static org.apache.spark.sql.functions.window;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
@@ -14,6 +13,7 @@ import io.arrowraft.kv.region.RegionRequest;
 import io.arrowraft.proto.kvrpcpb.DeleteRangeRequest;
 import io.arrowraft.proto.kvrpcpb.DeleteRangeResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;

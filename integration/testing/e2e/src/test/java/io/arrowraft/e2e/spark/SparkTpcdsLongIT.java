@@ -2,8 +2,8 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.rows.TableHandle;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;

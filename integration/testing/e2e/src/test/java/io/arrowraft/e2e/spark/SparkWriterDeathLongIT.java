@@ -3,14 +3,14 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.StoredRow;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.e2e.SharedTestCluster;
 import io.arrowraft.keys.KeyRange;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.StoredRow;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.row.TableKeys;
 import java.io.File;

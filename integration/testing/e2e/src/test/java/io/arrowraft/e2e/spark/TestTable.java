@@ -1,11 +1,11 @@
 package io.arrowraft.e2e.spark;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.LoadOptions;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.rows.LoadOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;
 import java.time.Duration;

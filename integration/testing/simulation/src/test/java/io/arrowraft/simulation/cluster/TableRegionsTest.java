@@ -3,9 +3,9 @@ package io.arrowraft.simulation.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.server.split.LoadSplitConfig;
 import io.arrowraft.simulation.world.SimulatedWorld;
 import io.arrowraft.simulation.world.WorldOptions;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.record.MetaKeys;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
@@ -16,6 +15,7 @@ import io.arrowraft.kv.keyvalue.ChangeRange;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.simulation.fault.ZonePartition;
 import io.arrowraft.simulation.workload.SimulatedAdminClient;
 import io.arrowraft.simulation.world.SimulatedWorld;

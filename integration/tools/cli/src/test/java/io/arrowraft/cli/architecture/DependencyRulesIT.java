@@ -361,7 +361,7 @@ class DependencyRulesIT {
         .that()
         .resideInAPackage("io.arrowraft.sql..")
         .and()
-        .doNotHaveFullyQualifiedName("io.arrowraft.sql.route.ExternalAccess")
+        .doNotHaveFullyQualifiedName("io.arrowraft.sql.execute.route.ExternalAccess")
         .should()
         .accessTargetWhere(
             describe(
@@ -440,7 +440,7 @@ class DependencyRulesIT {
     List<String> unassigned = new ArrayList<>();
     classes.forEach(
         type -> {
-          if (MODULES.values().stream().noneMatch(prefix -> isIn(type.getPackageName(), prefix))) {
+          if (moduleOf(type.getPackageName()) == null) {
             unassigned.add(type.getName());
           }
         });
@@ -479,6 +479,9 @@ class DependencyRulesIT {
 
   /** Returns the module whose root package is the longest prefix of the given package. */
   private static String moduleOf(String packageName) {
+    if (isIn(packageName, "io.arrowraft.rows")) {
+      return "catalog";
+    }
     if (packageName.matches("io\\.arrowraft\\.client\\.(data|error|layout|options)")) {
       return "client-types";
     }

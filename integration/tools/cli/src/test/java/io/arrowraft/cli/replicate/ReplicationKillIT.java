@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.record.SchemaRecords;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.StoredRow;
 import io.arrowraft.cli.ArrowraftCommand;
 import io.arrowraft.cli.Commands;
 import io.arrowraft.client.error.LockConflictException;
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.StoredRow;
 import io.arrowraft.sql.replicate.source.SourceAddress;
 import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
 import io.arrowraft.sql.replicate.source.SourceException;

@@ -1,14 +1,14 @@
 package io.arrowraft.catalog.stage;
 
-import io.arrowraft.catalog.row.IdentityColumns;
-import io.arrowraft.catalog.row.RowCodec;
-import io.arrowraft.catalog.row.RowIds;
-import io.arrowraft.catalog.row.RowKeys;
-import io.arrowraft.catalog.row.TableView;
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.bulk.RunWriter;
+import io.arrowraft.rows.IdentityColumns;
+import io.arrowraft.rows.RowCodec;
+import io.arrowraft.rows.RowIds;
+import io.arrowraft.rows.RowKeys;
+import io.arrowraft.rows.TableView;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.IndexEntries;

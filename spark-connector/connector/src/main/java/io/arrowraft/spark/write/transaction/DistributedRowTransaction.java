@@ -2,7 +2,6 @@ package io.arrowraft.spark.write.transaction;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.record.MetaKeys;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.keys.Bytes;
@@ -11,6 +10,7 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.DistributedTransaction;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TaskWriteSet;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.spark.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.cluster.connection.StoredHistory;

@@ -1,13 +1,13 @@
 package io.arrowraft.spark.write.transaction;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowEdit;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TaskWriteSet;
+import io.arrowraft.rows.RowEdit;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.table.ColumnValue;

@@ -1,17 +1,17 @@
 package io.arrowraft.sql.mysql.binlog;
 
 import io.arrowraft.kv.KvClient;
-import io.arrowraft.sql.binlog.BinlogFile;
-import io.arrowraft.sql.binlog.BinlogPosition;
-import io.arrowraft.sql.binlog.BinlogState;
-import io.arrowraft.sql.binlog.GtidSet;
-import io.arrowraft.sql.binlog.StoredBinlog;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.mysql.binlog.Events.Event;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SessionState;
+import io.arrowraft.sql.session.binlog.BinlogFile;
+import io.arrowraft.sql.session.binlog.BinlogPosition;
+import io.arrowraft.sql.session.binlog.BinlogState;
+import io.arrowraft.sql.session.binlog.GtidSet;
+import io.arrowraft.sql.session.binlog.StoredBinlog;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

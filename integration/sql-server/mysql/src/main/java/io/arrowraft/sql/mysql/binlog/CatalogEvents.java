@@ -1,6 +1,6 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.metadata.SqlQuoting.identifier;
+import static io.arrowraft.sql.catalog.metadata.SqlQuoting.identifier;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
@@ -9,10 +9,10 @@ import io.arrowraft.kv.ChangeIterator;
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.kv.keyvalue.ChangeRange;
 import io.arrowraft.kv.keyvalue.CommittedChange;
-import io.arrowraft.sql.binlog.BinlogRecords.Mode;
-import io.arrowraft.sql.metadata.MySqlCreateTable;
-import io.arrowraft.sql.metadata.PortableTable;
-import io.arrowraft.sql.metadata.SqlQuoting;
+import io.arrowraft.sql.catalog.metadata.MySqlCreateTable;
+import io.arrowraft.sql.catalog.metadata.PortableTable;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
+import io.arrowraft.sql.session.binlog.BinlogRecords.Mode;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.change.SchemaStep;

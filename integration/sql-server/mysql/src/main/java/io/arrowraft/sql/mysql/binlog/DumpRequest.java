@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import io.arrowraft.sql.binlog.BinlogPosition;
-import io.arrowraft.sql.binlog.GtidSet;
 import io.arrowraft.sql.mysql.wire.Payload;
+import io.arrowraft.sql.session.binlog.BinlogPosition;
+import io.arrowraft.sql.session.binlog.GtidSet;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;

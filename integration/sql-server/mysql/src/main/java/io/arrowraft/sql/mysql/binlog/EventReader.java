@@ -1,13 +1,13 @@
 package io.arrowraft.sql.mysql.binlog;
 
 import io.arrowraft.kv.KvClient;
-import io.arrowraft.sql.binlog.BinlogChunk;
-import io.arrowraft.sql.binlog.BinlogFile;
-import io.arrowraft.sql.binlog.BinlogPosition;
-import io.arrowraft.sql.binlog.BinlogState;
-import io.arrowraft.sql.binlog.StoredBinlog;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.session.binlog.BinlogChunk;
+import io.arrowraft.sql.session.binlog.BinlogFile;
+import io.arrowraft.sql.session.binlog.BinlogPosition;
+import io.arrowraft.sql.session.binlog.BinlogState;
+import io.arrowraft.sql.session.binlog.StoredBinlog;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.arrowraft.sql.mysql.binlog;
 
 import io.arrowraft.keys.Timestamp;
-import io.arrowraft.sql.binlog.BinlogFile;
-import io.arrowraft.sql.binlog.BinlogState;
 import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
+import io.arrowraft.sql.session.binlog.BinlogFile;
+import io.arrowraft.sql.session.binlog.BinlogState;
 import io.arrowraft.table.error.ValueException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql.binlog;
 
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.sql.metadata.PortableTable;
+import io.arrowraft.sql.catalog.metadata.PortableTable;
 import io.arrowraft.sql.mysql.binlog.Events.Event;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.table.Column;

@@ -2,10 +2,10 @@ package io.arrowraft.sql.mysql.binlog;
 
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.kv.txn.OptimisticTransaction;
-import io.arrowraft.sql.binlog.BinlogRecords;
-import io.arrowraft.sql.binlog.BinlogRecords.Lease;
-import io.arrowraft.sql.binlog.BinlogState;
-import io.arrowraft.sql.binlog.StoredBinlog;
+import io.arrowraft.sql.session.binlog.BinlogRecords;
+import io.arrowraft.sql.session.binlog.BinlogRecords.Lease;
+import io.arrowraft.sql.session.binlog.BinlogState;
+import io.arrowraft.sql.session.binlog.StoredBinlog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

@@ -2,7 +2,7 @@ package io.arrowraft.sql.mysql.value;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.text.SqlBytes;
+import io.arrowraft.sql.parser.text.SqlBytes;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -2,10 +2,10 @@ package io.arrowraft.sql.mysql.value;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.sql.type.DeclaredType;
-import io.arrowraft.sql.type.NumberDisplay;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.IndexSchema;

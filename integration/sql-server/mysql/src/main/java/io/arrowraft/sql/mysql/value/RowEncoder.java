@@ -1,12 +1,12 @@
 package io.arrowraft.sql.mysql.value;
 
-import io.arrowraft.sql.dialect.runtime.DeclaredValues;
-import io.arrowraft.sql.dialect.runtime.MysqlJson;
-import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
+import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.runtime.DeclaredValues;
+import io.arrowraft.sql.expression.runtime.MysqlJson;
+import io.arrowraft.sql.expression.runtime.MysqlNumbers;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.sql.type.NumberDisplay;
 import io.arrowraft.table.ZeroDates;
 import io.arrowraft.table.evaluation.MysqlDecimals;
 import java.math.BigDecimal;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.mysql.value;
 
-import io.arrowraft.sql.dialect.runtime.MysqlNumbers;
+import io.arrowraft.sql.expression.runtime.MysqlNumbers;
 import io.arrowraft.table.ZeroDates;
 import java.time.LocalDateTime;
 

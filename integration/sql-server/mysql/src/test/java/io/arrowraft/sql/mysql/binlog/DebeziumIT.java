@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.arrowraft.sql.execute.route.spark.SparkApplication;
 import io.arrowraft.sql.mysql.MysqlFixture;
-import io.arrowraft.sql.route.spark.SparkApplication;
 import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
 import java.io.IOException;

@@ -5,9 +5,9 @@ import static io.arrowraft.sql.mysql.MysqlFixture.rows;
 import static io.arrowraft.sql.mysql.MysqlFixture.run;
 
 import io.arrowraft.config.Configuration;
-import io.arrowraft.sql.binlog.StoredBinlog;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.MysqlFixture;
+import io.arrowraft.sql.session.binlog.StoredBinlog;
 import io.arrowraft.sql.testing.SqlFixture;
 import java.io.IOException;
 import java.nio.file.Files;

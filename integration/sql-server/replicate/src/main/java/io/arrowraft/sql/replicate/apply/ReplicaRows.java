@@ -1,13 +1,13 @@
 package io.arrowraft.sql.replicate.apply;
 
-import io.arrowraft.catalog.row.QueryRange;
-import io.arrowraft.catalog.row.RowCodec;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableView;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.keyvalue.ScanRange;
 import io.arrowraft.kv.txn.KeyChange;
+import io.arrowraft.rows.QueryRange;
+import io.arrowraft.rows.RowCodec;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableView;
 import io.arrowraft.sql.replicate.schema.TableException;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.IndexSchema;

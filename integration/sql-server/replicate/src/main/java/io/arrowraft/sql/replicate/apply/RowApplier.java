@@ -1,6 +1,7 @@
 package io.arrowraft.sql.replicate.apply;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.replicate.binlog.RowImages;
 import io.arrowraft.sql.replicate.binlog.SourceEvent;
 import io.arrowraft.sql.replicate.schema.SourceSchemas;
@@ -8,7 +9,6 @@ import io.arrowraft.sql.replicate.schema.SourceTable;
 import io.arrowraft.sql.replicate.schema.SourceValues;
 import io.arrowraft.sql.replicate.schema.TableException;
 import io.arrowraft.sql.replicate.state.ReplicaTable;
-import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.TableConstraint;

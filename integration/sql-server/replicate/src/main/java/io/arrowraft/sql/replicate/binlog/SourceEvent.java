@@ -1,9 +1,9 @@
 package io.arrowraft.sql.replicate.binlog;
 
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.replicate.source.SourcePosition;
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.SyntaxOption;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.replicate.schema;
 
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.Token;
-import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.replicate.schema;
 
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.Token;
-import io.arrowraft.sql.text.TokenCursor;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.text.TokenCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.replicate.schema;
 
-import io.arrowraft.sql.collation.name.MysqlCollations;
+import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.text.Dialect;
-import io.arrowraft.sql.text.SqlText;
-import io.arrowraft.sql.text.Token;
-import io.arrowraft.sql.text.TokenCursor;
-import io.arrowraft.sql.type.DeclaredType;
+import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;

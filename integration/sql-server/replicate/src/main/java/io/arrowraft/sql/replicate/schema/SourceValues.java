@@ -1,9 +1,9 @@
 package io.arrowraft.sql.replicate.schema;
 
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.replicate.binlog.RowImages;
 import io.arrowraft.sql.replicate.source.SourceServer;
-import io.arrowraft.sql.text.Token;
-import io.arrowraft.sql.type.DeclaredType;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.replicate.source;
 
-import io.arrowraft.sql.text.Token;
+import io.arrowraft.sql.parser.text.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

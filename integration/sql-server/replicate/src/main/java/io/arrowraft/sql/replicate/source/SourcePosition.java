@@ -2,7 +2,7 @@ package io.arrowraft.sql.replicate.source;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.arrowraft.sql.binlog.GtidSet;
+import io.arrowraft.sql.session.binlog.GtidSet;
 import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;

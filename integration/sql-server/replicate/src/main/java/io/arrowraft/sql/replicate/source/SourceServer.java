@@ -1,7 +1,7 @@
 package io.arrowraft.sql.replicate.source;
 
+import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
-import io.arrowraft.sql.text.Token;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

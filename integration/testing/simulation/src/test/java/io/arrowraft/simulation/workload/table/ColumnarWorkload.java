@@ -1,7 +1,6 @@
 package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
@@ -20,6 +19,7 @@ import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.RecentReadTimestamps;

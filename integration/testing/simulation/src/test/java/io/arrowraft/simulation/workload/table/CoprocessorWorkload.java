@@ -1,9 +1,6 @@
 package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
@@ -24,6 +21,9 @@ import io.arrowraft.coprocessor.read.TableReaders;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.CoprocessorHistory;
 import io.arrowraft.simulation.check.Violation;

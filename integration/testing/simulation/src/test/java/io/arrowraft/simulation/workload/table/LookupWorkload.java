@@ -1,9 +1,6 @@
 package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.StoredRow;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.keys.Timestamp;
@@ -11,6 +8,9 @@ import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.Savepoint;
 import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.TransactionMode;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.StoredRow;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.VersionHistory;

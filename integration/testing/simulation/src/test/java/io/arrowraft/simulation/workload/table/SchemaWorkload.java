@@ -2,7 +2,6 @@ package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.change.SchemaJob;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
@@ -10,6 +9,7 @@ import io.arrowraft.client.data.TableDefinition.IndexDefinition;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.WritableTransaction;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.IndexHistory;
 import io.arrowraft.simulation.check.OperationOutcome;

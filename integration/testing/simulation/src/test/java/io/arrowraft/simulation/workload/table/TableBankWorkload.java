@@ -1,9 +1,6 @@
 package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.RowPage;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.keys.Bytes;
@@ -11,6 +8,9 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.TransactionalReader;
+import io.arrowraft.rows.RowPage;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.simulation.check.BankHistory;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.RecentReadTimestamps;

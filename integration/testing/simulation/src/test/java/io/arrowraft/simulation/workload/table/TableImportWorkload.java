@@ -1,11 +1,11 @@
 package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.kv.bulk.ImportOptions;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.Violation;
 import io.arrowraft.simulation.workload.SimulatedImportOptions;

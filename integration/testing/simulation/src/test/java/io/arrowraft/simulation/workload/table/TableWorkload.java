@@ -2,14 +2,14 @@ package io.arrowraft.simulation.workload.table;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.Tables;
-import io.arrowraft.catalog.row.LoadOptions;
-import io.arrowraft.catalog.row.RowQuery;
-import io.arrowraft.catalog.row.TableHandle;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.kv.txn.SnapshotReader;
+import io.arrowraft.rows.LoadOptions;
+import io.arrowraft.rows.RowQuery;
+import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.simulation.check.OperationOutcome;
 import io.arrowraft.simulation.check.SetHistory;

@@ -1,0 +1,44 @@
+package io.arrowraft.sql.catalog.metadata;
+
+import io.arrowraft.catalog.view.ViewDefinition;
+import io.arrowraft.spark.shared.ddl.FailingQuery;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.StructType;
+
+/**
+ * The two SQL definitions of a view. Its query is always Spark SQL. A view that was created in
+ * MySQL's dialect also has its own text among its settings, which Spark replaces together with the
+ * query.
+ */
+public final class ViewText {
+  /** The name of the setting that holds the text in MySQL's dialect. */
+  public static final String MYSQL = "arrowraft.mysql.query";
+
+  private static final String FAILURE =
+      "The view has no equivalent in Spark SQL. Read it in the MySQL dialect.";
+
+  private ViewText() {}
+
+  public static Optional<String> mysql(ViewDefinition view) {
+    return Optional.ofNullable(view.settings().get(MYSQL));
+  }
+
+  /** Returns the columns that a view had when it was created. */
+  public static StructType columns(ViewDefinition view) {
+    return (StructType) DataType.fromJson(view.columns());
+  }
+
+  /**
+   * Returns the Spark SQL of a view that has no equivalent. It fails whichever columns are read.
+   */
+  public static String failing(List<String> columns) {
+    return FailingQuery.of(FAILURE, columns);
+  }
+
+  /** Returns whether the query of a view is the result of {@link #failing}. */
+  public static boolean isMysqlOnly(ViewDefinition view) {
+    return view.query().equals(failing(view.queryColumns()));
+  }
+}

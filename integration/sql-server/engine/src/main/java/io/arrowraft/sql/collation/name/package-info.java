@@ -1,2 +1,0 @@
-/** MySQL's names of collations and character sets, which sessions, DDL and queries all use. */
-package io.arrowraft.sql.collation.name;

@@ -1,0 +1,93 @@
+package io.arrowraft.sql.execute.route;
+
+import io.arrowraft.config.Configuration;
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.changelog.ChangeInterval;
+import io.arrowraft.spark.changelog.TikvChangelog;
+import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.options.NativeTypes;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.expression.mysql.StoreArithmetic;
+import io.arrowraft.sql.optimize.ParameterSlot;
+import io.arrowraft.sql.optimize.PlanTrees;
+import io.arrowraft.table.TableSchema;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.connector.catalog.Table;
+import org.apache.spark.sql.execution.datasources.v2.ChangelogTable;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/**
+ * Prepares a shared plan for one execution with the connector: parameters become literals, and
+ * tables become the connector's tables at the statement's timestamp.
+ */
+final class PlanBinder {
+  private final TikvCluster cluster;
+  private final Function<TableSchema, TikvCluster> current;
+  private final CaseInsensitiveStringMap options;
+
+  /**
+   * @param current returns the cluster for a table that is read at the statement's timestamp, and
+   *     therefore with its transaction's writes
+   * @param options read options of the connector
+   */
+  PlanBinder(
+      TikvCluster cluster,
+      Function<TableSchema, TikvCluster> current,
+      Configuration settings,
+      Map<String, String> options) {
+    Map<String, String> all = new HashMap<>(options);
+    all.put(
+        ConnectorOption.AUTO_STATISTICS.key(),
+        settings.get(SqlSettings.AUTO_STATISTICS).toString());
+    // The order of additions differs between the routes anyway.
+    all.put(ConnectorOption.FLOATING_SUM.key(), "true");
+    // A plan never runs twice, so its snapshot needs no protection after its end.
+    all.put(ConnectorOption.HOLD_SECONDS_IDLE.key(), "0");
+    this.cluster = cluster;
+    this.current = current;
+    this.options = NativeTypes.ALL.fixedIn(new CaseInsensitiveStringMap(all));
+  }
+
+  LogicalPlan bind(LogicalPlan plan, Object[] parameters, long timestamp) {
+    return PlanTrees.transformExpressions(
+            ParameterSlot.bind(plan, parameters), StoreArithmetic::rewrite)
+        .transformUpWithSubqueries(
+            Trees.everywhere(
+                node ->
+                    node instanceof DataSourceV2Relation relation
+                        ? Trees.copy(node, Map.of("table", old -> at(relation.table(), timestamp)))
+                        : node));
+  }
+
+  private Table at(Table table, long timestamp) {
+    if (table instanceof ChangelogTable changes) {
+      TikvChangelog log = (TikvChangelog) changes.changelog();
+      ChangeInterval range =
+          new ChangeInterval(
+              log.range().after(), OptionalLong.of(log.range().upTo().orElse(timestamp)));
+      return new ChangelogTable(
+          new TikvChangelog(cluster, log.schema(), range, options),
+          changes.changelogContext(),
+          changes.resolved());
+    }
+    SqlTable stored = (SqlTable) table;
+    return TikvTable.of(
+        stored.timestamp().isPresent() ? cluster : current.apply(stored.tableSchema()),
+        stored.tableSchema(),
+        options,
+        OptionalLong.of(stored.timestamp().orElse(timestamp)));
+  }
+
+  /** Returns the value of Spark's setting with which the stores can compute a plan's decimals. */
+  static boolean allowsPrecisionLoss(LogicalPlan plan) {
+    return PlanTrees.expressions(plan).stream().noneMatch(StoreArithmetic::forbidsPrecisionLoss);
+  }
+}

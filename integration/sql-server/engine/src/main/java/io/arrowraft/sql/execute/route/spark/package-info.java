@@ -1,0 +1,24 @@
+/**
+ * The Spark application of an SQL server. It starts with the first statement that needs it.
+ *
+ * <p>Reading order:
+ *
+ * <ol>
+ *   <li>{@code SparkApplication} starts and stops Spark, with the properties from {@code
+ *       SparkProperties} and, for a cluster, the classes in {@code ExecutorJar}.
+ *   <li>{@code SparkJob} runs one plan and returns its rows one partition at a time, in the format
+ *       of {@code EncodedPartition}.
+ * </ol>
+ *
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li>A JVM has one Spark context. Engines in the same JVM share it, and the settings of the
+ *       first one apply.
+ *   <li>A task never sends more result bytes than the statement may reserve.
+ * </ol>
+ *
+ * <p>Threading: the application is thread-safe, and starts on its own thread so that cancelling a
+ * statement cannot interrupt the start. A job is confined to its statement's thread.
+ */
+package io.arrowraft.sql.execute.route.spark;

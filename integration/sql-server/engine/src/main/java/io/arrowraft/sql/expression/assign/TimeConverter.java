@@ -1,0 +1,54 @@
+package io.arrowraft.sql.expression.assign;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.runtime.MysqlDateText;
+import io.arrowraft.sql.expression.runtime.MysqlDates;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.spark.unsafe.types.UTF8String;
+
+/** Converts strings and durations to {@code TIME}. */
+record TimeConverter(Target target) implements Converter {
+  private static final Pattern TIME_PREFIX =
+      Pattern.compile("\\s*+-?\\d++(?: \\d++)?(?::\\d++){0,2}(?:\\.\\d*+)?");
+  private static final long MICROS_MAX = TimeUnit.HOURS.toMicros(839) - 1_000_000;
+
+  @Override
+  public Object implicitDefault() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  public Object convert(Object value, Adjustments adjustments) {
+    long micros =
+        value instanceof Duration time
+            ? TimeUnit.MICROSECONDS.convert(time)
+            : parse((String) value, adjustments);
+    if (micros < -MICROS_MAX || micros > MICROS_MAX) {
+      report(SqlError.OUT_OF_RANGE, value, adjustments);
+      micros = Long.signum(micros) * MICROS_MAX;
+    }
+    return Duration.of(
+        MysqlDates.roundTime(micros, target.declared().timePrecision()), ChronoUnit.MICROS);
+  }
+
+  private long parse(String text, Adjustments adjustments) {
+    try {
+      return text.isEmpty() ? 0 : MysqlDateText.scanTime(UTF8String.fromString(text));
+    } catch (DateTimeException invalid) {
+      Matcher prefix = TIME_PREFIX.matcher(text);
+      boolean found = prefix.lookingAt();
+      boolean whole = found && prefix.end() == text.length();
+      report(whole ? SqlError.OUT_OF_RANGE : SqlError.DATA_TRUNCATED, text, adjustments);
+      return found && !whole ? parse(prefix.group(), adjustments) : 0;
+    }
+  }
+
+  private void report(SqlError warning, Object value, Adjustments adjustments) {
+    adjustments.invalid(SqlError.INVALID_DATETIME, warning, target.incorrect("time", value));
+  }
+}

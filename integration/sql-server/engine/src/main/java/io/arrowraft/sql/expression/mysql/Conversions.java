@@ -1,0 +1,374 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.sql.expression.mysql.DeclaredColumns.castDate;
+import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
+import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
+import static io.arrowraft.sql.expression.mysql.Terms.BOOLEAN;
+import static io.arrowraft.sql.expression.mysql.Terms.DATE;
+import static io.arrowraft.sql.expression.mysql.Terms.DATETIME;
+import static io.arrowraft.sql.expression.mysql.Terms.DOUBLE;
+import static io.arrowraft.sql.expression.mysql.Terms.INT;
+import static io.arrowraft.sql.expression.mysql.Terms.JSON;
+import static io.arrowraft.sql.expression.mysql.Terms.STRING;
+import static io.arrowraft.sql.expression.mysql.Terms.TIME;
+import static io.arrowraft.sql.expression.mysql.Terms.cast;
+import static io.arrowraft.sql.expression.mysql.Terms.invoke;
+import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
+import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
+import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
+import static io.arrowraft.sql.expression.mysql.Terms.isDate;
+import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
+import static io.arrowraft.sql.expression.mysql.Terms.isFloating;
+import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
+import static io.arrowraft.sql.expression.mysql.Terms.isJson;
+import static io.arrowraft.sql.expression.mysql.Terms.isNested;
+import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
+import static io.arrowraft.sql.expression.mysql.Terms.isString;
+import static io.arrowraft.sql.expression.mysql.Terms.isTime;
+import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
+import static io.arrowraft.sql.expression.mysql.Terms.isUntyped;
+import static io.arrowraft.sql.expression.mysql.Terms.lenient;
+import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
+import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.runtime.MysqlConversions;
+import io.arrowraft.sql.expression.runtime.MysqlDatePatterns;
+import io.arrowraft.sql.expression.runtime.MysqlDateText;
+import io.arrowraft.sql.expression.runtime.MysqlDates;
+import io.arrowraft.sql.expression.runtime.MysqlJson;
+import io.arrowraft.sql.expression.runtime.MysqlNumbers;
+import io.arrowraft.sql.expression.runtime.MysqlStrings;
+import io.arrowraft.sql.expression.runtime.WideNumbers;
+import io.arrowraft.table.ZeroDates;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.expressions.CurrentDate;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Rint;
+import org.apache.spark.sql.catalyst.expressions.Round;
+import org.apache.spark.sql.catalyst.expressions.variant.ToVariantObject;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.DayTimeIntervalType;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.FloatType;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.TimestampType;
+import scala.Option;
+
+/** MySQL's conversions between types. The operands must be resolved. */
+final class Conversions {
+  /** The digits of YYYYMMDDhhmmss. */
+  private static final int DATETIME_DIGITS = 14;
+
+  /** Every number with this many digits is a BIGINT. */
+  static final int BIGINT_DIGITS = 18;
+
+  static final TreeNodeTag<Boolean> DIGITS = new TreeNodeTag<>("arrowraft.digits");
+
+  private Conversions() {}
+
+  /** Converts to a string. A boolean becomes {@code 1} or {@code 0}. */
+  static Expression text(Expression value) {
+    Expression displayed = DeclaredColumns.displayed(value);
+    if (displayed != null) {
+      return displayed;
+    } else if (NumericVariables.isRead(value)) {
+      return NumericVariables.text(value);
+    } else if (WideDecimals.isWide(value) || Decimals.scale(value) > Decimals.typeScale(value)) {
+      return WideDecimals.text(value);
+    } else if (isString(value)) {
+      return DeclaredColumns.plain(value);
+    } else if (isDate(value)) {
+      return DeclaredColumns.ifZero(value, Terms.literal(ZeroDates.TEXT), cast(value, STRING));
+    } else if (isBoolean(value)) {
+      return cast(number(value), STRING);
+    } else if (isFloating(value)) {
+      String method = value.dataType() instanceof FloatType ? "floatText" : "doubleText";
+      return invoke(MysqlNumbers.class, method, STRING, value);
+    } else if (isTimestamp(value)) {
+      return invoke(
+          MysqlDateText.class, "datetimeText", STRING, datetime(value), shownDigits(value));
+    } else if (isTime(value)) {
+      return invoke(MysqlDateText.class, "timeText", STRING, value, shownDigits(value));
+    } else if (isJson(value)) {
+      return invoke(MysqlJson.class, "text", STRING, value);
+    } else if (isBinary(value)) {
+      return invoke(MysqlStrings.class, "decode", STRING, value);
+    }
+    return cast(value, STRING);
+  }
+
+  private static Expression shownDigits(Expression time) {
+    return literal(FractionDigits.of(time).orElse(0));
+  }
+
+  static Expression bytes(Expression value) {
+    return isBinary(value) ? value : cast(text(value), BINARY);
+  }
+
+  /** Converts to a string, unless the value is a binary string. */
+  static Expression textOrBytes(Expression value) {
+    return isBinary(value) ? value : text(value);
+  }
+
+  /** Converts to an operand of arithmetic: INT, BIGINT, DECIMAL or DOUBLE. */
+  static Expression number(Expression given) {
+    Expression value = DeclaredColumns.numberedChoice(given);
+    if (isDecimal(value) || value.dataType() instanceof LongType) {
+      return Decimals.precise(value);
+    } else if (isInteger(value) || isBoolean(value) || isUntyped(value)) {
+      return cast(value, INT);
+    } else if (isFloating(value)) {
+      return cast(value, DOUBLE);
+    } else if (isBinary(value) && isConstant(value) && value.children().isEmpty()) {
+      return Decimals.unsigned(
+          invoke(
+              MysqlNumbers.class,
+              "hexadecimalLiteral",
+              BIGINT,
+              value,
+              literal(value.containsTag(DIGITS))));
+    } else if (isString(value) || isBinary(value) || isJson(value)) {
+      return lenient(MysqlConversions.class, "toDouble", DOUBLE, numberText(value));
+    } else if (isDateOrTimestamp(value) || isTime(value)) {
+      return temporalNumber(value);
+    }
+    throw SqlError.UNSUPPORTED.exception(
+        "A value of type %s cannot be used as a number.", value.dataType().sql());
+  }
+
+  private static Expression temporalNumber(Expression value) {
+    int scale = FractionDigits.of(value).orElse(FractionDigits.MAX);
+    DecimalType type = new DecimalType(DATETIME_DIGITS + scale, scale);
+    Expression number =
+        invoke(
+            MysqlConversions.class,
+            "temporalNumber",
+            type,
+            text(value),
+            literal(type.precision()),
+            literal(type.scale()));
+    return scale == 0 ? cast(number, BIGINT) : number;
+  }
+
+  /** Converts to a decimal, as {@code CAST} does. */
+  static Expression decimal(Expression given, DecimalType type) {
+    Expression value = DeclaredColumns.numberedChoice(given);
+    if (Decimals.exceedsType(value)) {
+      return cast(WideDecimals.castTo(value, type.precision(), type.scale()), type);
+    }
+    return isString(value) || isJson(value)
+        ? lenient(
+            MysqlConversions.class,
+            "toDecimal",
+            type,
+            numberText(value),
+            literal(type.precision()),
+            literal(type.scale()))
+        : cast(number(value), type);
+  }
+
+  static Expression numberText(Expression value) {
+    return isJson(value) ? invoke(MysqlJson.class, "numberText", STRING, value) : text(value);
+  }
+
+  static Expression real(Expression value) {
+    if (NumericVariables.isReadOrChosen(value)) {
+      return NumericVariables.real(value);
+    }
+    return WideDecimals.isWide(value)
+        ? invoke(WideNumbers.class, "toDouble", DOUBLE, WideDecimals.digits(value))
+        : cast(number(value), DOUBLE);
+  }
+
+  /** Converts to the nearest BIGINT. The fraction of a string is truncated. */
+  static Expression integer(Expression value) {
+    return integer(value, false);
+  }
+
+  /** Returns the 64 bits of the nearest signed or unsigned integer. */
+  static Expression integer(Expression given, boolean unsigned) {
+    Expression value = DeclaredColumns.numberedChoice(given);
+    if (isString(value)) {
+      return lenient(MysqlConversions.class, "toBits", BIGINT, value);
+    } else if (isJson(value)) {
+      return rounded(value);
+    }
+    Expression number =
+        WideDecimals.isWide(value)
+            ? WideDecimals.toInteger(value, RoundingMode.HALF_UP)
+            : number(value);
+    if (isFloating(number)) {
+      return invoke(MysqlConversions.class, "nearestLong", BIGINT, number);
+    }
+    return isDecimal(number) && Decimals.integerDigits(number) > BIGINT_DIGITS
+        ? lenient(MysqlConversions.class, "nearestBits", BIGINT, number, literal(unsigned))
+        : cast(rounded(number), BIGINT);
+  }
+
+  private static Expression rounded(Expression value) {
+    if (isString(value)) {
+      return value;
+    } else if (isJson(value)) {
+      return invoke(MysqlJson.class, "integer", BIGINT, value);
+    } else if (isInteger(value)) {
+      return value;
+    }
+    Expression number = number(value);
+    return isDecimal(number) ? new Round(number) : isFloating(number) ? new Rint(number) : number;
+  }
+
+  /** Converts to a condition: every number except 0 is true. */
+  static Expression truth(Expression value) {
+    if (isBoolean(value) || isUntyped(value)) {
+      return cast(value, BOOLEAN);
+    }
+    Expression number = WideDecimals.isWide(value) ? real(value) : number(value);
+    return new Not(new EqualTo(number, cast(literal(0), number.dataType())));
+  }
+
+  /**
+   * Converts to a DATETIME in the time zone of the session. A TIME is added to the current date.
+   */
+  static Expression datetime(Expression value) {
+    if (isDateOrTimestamp(value) || isUntyped(value)) {
+      return castDate(value, DATETIME);
+    } else if (isTime(value)) {
+      Expression today = new CurrentDate(Option.apply(sessionZone()));
+      return invoke(MysqlDates.class, "onDay", DATETIME, today, value);
+    }
+    return parsedDatetime("toDatetime", value, DATETIME);
+  }
+
+  /**
+   * Converts a value that is not a date to a DATETIME or TIMESTAMP, with one of the lenient
+   * methods.
+   */
+  static Expression parsedDatetime(String method, Expression value, DataType type) {
+    return lenient(
+        MysqlConversions.class,
+        method,
+        type,
+        unquoted(value),
+        literal(sessionZone()),
+        literal(type instanceof TimestampType));
+  }
+
+  static Expression date(Expression value) {
+    return castDate(isDateOrTimestamp(value) ? value : datetime(value), DATE);
+  }
+
+  static Expression time(Expression value) {
+    if (isUntyped(value) || value.dataType() instanceof DayTimeIntervalType) {
+      return cast(value, TIME);
+    } else if (isDateOrTimestamp(value)) {
+      return invoke(MysqlDates.class, "timeOfDay", TIME, datetime(value));
+    }
+    return lenient(MysqlConversions.class, "toTime", TIME, unquoted(value));
+  }
+
+  private static Expression unquoted(Expression value) {
+    return isJson(value) ? invoke(MysqlJson.class, "unquote", STRING, value) : text(value);
+  }
+
+  /** Converts to a JSON document. A string is parsed. */
+  static Expression jsonDocument(Expression value) {
+    return isString(value) || isBinary(value)
+        ? invoke(MysqlJson.class, "parse", JSON, text(value))
+        : jsonValue(value);
+  }
+
+  /** Converts to a JSON value. A string becomes a JSON string. */
+  static Expression jsonValue(Expression value) {
+    if (isNested(value)) {
+      return new ToVariantObject(value);
+    } else if (isTimestamp(value)) {
+      Expression format = literal("%Y-%m-%d %H:%i:%s.%f");
+      return cast(invoke(MysqlDatePatterns.class, "format", STRING, datetime(value), format), JSON);
+    }
+    return cast(isDate(value) || isTime(value) || isBinary(value) ? text(value) : value, JSON);
+  }
+
+  /** Converts for storage in a column, and fails where MySQL's strict mode fails. */
+  static Expression convert(Expression value, DataType type) {
+    Expression target = nullOf(type);
+    if (value.dataType().equals(type) || isUntyped(value) || isNested(target)) {
+      return cast(value, type);
+    } else if (isNested(value) && !isJson(target)) {
+      throw SqlError.INVALID_VALUE.exception(
+          "A value of type %s cannot be converted to %s.", value.dataType().sql(), type.sql());
+    } else if (isBoolean(target)) {
+      Expression source = isBinary(value) ? number(value) : value;
+      return invoke(MysqlNumbers.class, "parseBoolean", BOOLEAN, numberText(source));
+    } else if (isNumber(target)) {
+      return cast(toNumber(value, target), type);
+    } else if (isString(target)) {
+      return cast(text(value), type);
+    } else if (isBinary(target)) {
+      return bytes(value);
+    } else if (isDate(target)) {
+      return date(value);
+    } else if (isTimestamp(target)) {
+      return type instanceof TimestampType && !isDateOrTimestamp(value)
+          ? invoke(
+              MysqlDateText.class, "parseInstant", type, unquoted(value), literal(sessionZone()))
+          : castDate(datetime(value), type);
+    } else if (isTime(target)) {
+      return time(value);
+    }
+    return isJson(target) ? jsonDocument(value) : cast(value, type);
+  }
+
+  private static Expression toNumber(Expression value, Expression target) {
+    if (isInteger(target)) {
+      return isString(value)
+          ? invoke(MysqlNumbers.class, "parseRounded", BIGINT, value)
+          : rounded(value);
+    } else if (isDecimal(target)) {
+      return isString(value) || isJson(value) ? numberText(value) : number(value);
+    }
+    return target.dataType() instanceof FloatType
+        ? invoke(MysqlNumbers.class, "toFloat", DataTypes.FloatType, real(value))
+        : real(value);
+  }
+
+  /** Converts the branches of {@code CASE} or {@code COALESCE} so that they have a common type. */
+  static List<Expression> unify(List<Expression> branches) {
+    List<Expression> typed = branches.stream().filter(branch -> !isUntyped(branch)).toList();
+    UnaryOperator<Expression> conversion;
+    if (typed.stream().anyMatch(branch -> branch.dataType() instanceof FloatType)
+        && typed.stream()
+            .allMatch(
+                branch ->
+                    branch.dataType() instanceof FloatType
+                        || (isInteger(branch) && isConstant(branch)))) {
+      // As a DOUBLE, IFNULL(f, 0) would show digits that the column does not have.
+      conversion = branch -> cast(branch, DataTypes.FloatType);
+    } else if (typed.stream().allMatch(Terms::isNumber)) {
+      conversion = Decimals::precise;
+    } else if (typed.stream().map(Expression::dataType).distinct().count() <= 1
+        || typed.stream().anyMatch(Terms::isNested)
+        || typed.stream().allMatch(Terms::isInterval)) {
+      return branches;
+    } else if (typed.stream().allMatch(branch -> isNumber(branch) || isBoolean(branch))) {
+      conversion = Conversions::number;
+    } else if (typed.stream().allMatch(Terms::isDateOrTimestamp)) {
+      conversion = Conversions::datetime;
+    } else {
+      // An ENUM remains one, because a choice can return its number.
+      conversion =
+          typed.stream().anyMatch(Terms::isBinary)
+              ? Conversions::bytes
+              : branch -> isString(branch) ? branch : text(branch);
+    }
+    return DecimalComparisons.withoutRounding(branches.stream().map(conversion).toList());
+  }
+}

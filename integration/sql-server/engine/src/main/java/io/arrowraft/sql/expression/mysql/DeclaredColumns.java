@@ -1,0 +1,274 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
+import static io.arrowraft.sql.expression.mysql.Terms.STRING;
+import static io.arrowraft.sql.expression.mysql.Terms.cast;
+import static io.arrowraft.sql.expression.mysql.Terms.invoke;
+import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
+import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
+import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
+import static io.arrowraft.sql.expression.mysql.Terms.isTime;
+import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
+import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
+import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
+
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.catalog.type.NumberDisplay;
+import io.arrowraft.sql.expression.limit.ConstantCall;
+import io.arrowraft.sql.expression.runtime.DeclaredValues;
+import io.arrowraft.sql.expression.runtime.MysqlOperators;
+import io.arrowraft.table.ZeroDates;
+import io.arrowraft.table.evaluation.MysqlDecimals;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.Abs;
+import org.apache.spark.sql.catalyst.expressions.ArrayPosition;
+import org.apache.spark.sql.catalyst.expressions.BitwiseAnd;
+import org.apache.spark.sql.catalyst.expressions.CaseWhen;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Coalesce;
+import org.apache.spark.sql.catalyst.expressions.CurrentDate;
+import org.apache.spark.sql.catalyst.expressions.CurrentTimestampLike;
+import org.apache.spark.sql.catalyst.expressions.DateAdd;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.FrameLessOffsetWindowFunction;
+import org.apache.spark.sql.catalyst.expressions.Greatest;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.Least;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.NthValue;
+import org.apache.spark.sql.catalyst.expressions.RankLike;
+import org.apache.spark.sql.catalyst.expressions.Remainder;
+import org.apache.spark.sql.catalyst.expressions.Round;
+import org.apache.spark.sql.catalyst.expressions.RowNumberLike;
+import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+import org.apache.spark.sql.catalyst.expressions.TruncTimestamp;
+import org.apache.spark.sql.catalyst.expressions.WindowExpression;
+import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
+import org.apache.spark.sql.catalyst.expressions.aggregate.First;
+import org.apache.spark.sql.catalyst.expressions.aggregate.Last;
+import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
+import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
+import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DateType;
+import org.apache.spark.sql.types.TimestampType;
+import scala.Tuple2;
+
+/**
+ * The expressions for values that mean more than their Spark type says: the members of an ENUM or a
+ * SET, numbers with a display format, unsigned integers, and zero dates.
+ */
+final class DeclaredColumns {
+  static final String NON_NEGATIVE = "nonNegative";
+  private static final DeclaredType UNSIGNED = new DeclaredType("bigint", List.of(), true, false);
+
+  private static final TreeNodeTag<Boolean> STAYS_UNSIGNED =
+      new TreeNodeTag<>("arrowraft.unsigned");
+
+  private DeclaredColumns() {}
+
+  /** Returns the number of an ENUM or SET column, and any other value unchanged. */
+  static Expression numbered(Expression value) {
+    DeclaredType type = DeclaredType.of(value).filter(DeclaredType::hasMembers).orElse(null);
+    if (type == null) {
+      return value;
+    }
+    return type.name().equals("enum")
+        ? new ArrayPosition(literal(type.members().toArray(String[]::new)), cast(value, STRING))
+        : invoke(
+            DeclaredValues.class,
+            "setBits",
+            BIGINT,
+            value,
+            literal(String.join(",", type.members())));
+  }
+
+  /** Like {@link #numbered}, but also for a choice that can return an ENUM or SET column. */
+  static Expression numberedChoice(Expression value) {
+    return choosesMember(value)
+        ? value.mapChildren(part -> Terms.isString(part) ? Conversions.real(part) : part)
+        : numbered(value);
+  }
+
+  private static boolean choosesMember(Expression value) {
+    return (value instanceof If || value instanceof CaseWhen)
+        && Terms.isString(value)
+        && value
+            .children()
+            .exists(
+                part ->
+                    choosesMember(part)
+                        || DeclaredType.of(part).filter(DeclaredType::hasMembers).isPresent());
+  }
+
+  /** Returns the string of a column that declares how its numbers are printed, or null. */
+  static Expression displayed(Expression value) {
+    NumberDisplay display = DeclaredType.of(value).flatMap(DeclaredType::display).orElse(null);
+    if (display == null) {
+      return null;
+    }
+    Expression plain =
+        Conversions.text(
+            display.scale() < 0 || isDecimal(value) ? plain(value) : Conversions.real(value));
+    return invoke(
+        DeclaredValues.class,
+        "display",
+        STRING,
+        plain,
+        literal(display.scale()),
+        literal(display.width()));
+  }
+
+  /** Returns a value without the declared type of its column. */
+  static Expression plain(Expression value) {
+    return DeclaredType.of(value).isEmpty() && derivedType(value).isEmpty()
+        ? value
+        : Terms.copy(value);
+  }
+
+  /** Returns what later operators must know about a computed value when it becomes a column. */
+  static Optional<DeclaredType> derivedType(Expression value) {
+    if (isUnsignedInteger(value)) {
+      return Optional.of(UNSIGNED);
+    } else if (Decimals.scale(value) > Decimals.typeScale(value)) {
+      return Optional.of(
+          DeclaredType.named("decimal", MysqlDecimals.PRECISION_MAX, Decimals.scale(value)));
+    }
+    OptionalInt digits =
+        isTimestamp(value) || isTime(value) ? FractionDigits.of(value) : OptionalInt.empty();
+    if (digits.isEmpty()) {
+      return Optional.empty();
+    }
+    String name = DeclaredType.closestTo(value.dataType()).name();
+    return Optional.of(
+        digits.getAsInt() == 0
+            ? DeclaredType.named(name)
+            : DeclaredType.named(name, digits.getAsInt()));
+  }
+
+  /** Returns the column or other operand from which an aggregate or a subquery takes its value. */
+  static Expression origin(Expression value) {
+    if (value instanceof AggregateExpression
+        || value instanceof WindowExpression
+        || value instanceof Max
+        || value instanceof Min
+        || value instanceof First
+        || value instanceof Last
+        || value instanceof NthValue) {
+      return origin(value.children().head());
+    }
+    return value instanceof ScalarSubquery query
+        ? query.plan().output().head()
+        : ConstantCall.unwrap(value);
+  }
+
+  /**
+   * Returns whether a value of one of Spark's signed types is unsigned in MySQL. Results that need
+   * all 64 bits are {@link Decimals}.
+   */
+  static boolean isUnsignedInteger(Expression given) {
+    if (!isInteger(given) && !isBoolean(given)) {
+      return false;
+    }
+    Expression value = origin(given);
+    if (value instanceof Cast cast) {
+      // A cast to the same type comes from plain() or plainUnsigned().
+      return cast.child().dataType().equals(cast.dataType())
+          ? cast.containsTag(STAYS_UNSIGNED)
+          : isUnsignedInteger(cast.child());
+    } else if (value instanceof Remainder || value instanceof Abs || value instanceof Round) {
+      return isUnsignedInteger(value.children().head());
+    } else if (value instanceof If choice) {
+      return areUnsigned(List.of(choice.trueValue(), choice.falseValue()));
+    } else if (value instanceof CaseWhen choice) {
+      return areUnsigned(
+          Stream.concat(
+                  list(choice.branches()).stream().map(Tuple2::_2),
+                  list(choice.elseValue().toList()).stream())
+              .toList());
+    } else if (value instanceof FrameLessOffsetWindowFunction) {
+      return areUnsigned(List.of(value.children().head(), value.children().last()));
+    } else if (value instanceof Coalesce || value instanceof Greatest || value instanceof Least) {
+      return areUnsigned(list(value.children()));
+    }
+    return value instanceof BitwiseAnd
+        || value instanceof RowNumberLike
+        || value instanceof RankLike
+        || (value instanceof StaticInvoke call && call.functionName().equals(NON_NEGATIVE))
+        || DeclaredType.of(value).filter(DeclaredType::isUnsignedInteger).isPresent();
+  }
+
+  /** Returns whether a choice among values is unsigned. The constant NULL does not count. */
+  static boolean areUnsigned(List<Expression> values) {
+    List<Expression> typed = values.stream().filter(value -> !isNull(value)).toList();
+    return !typed.isEmpty() && typed.stream().allMatch(DeclaredColumns::isUnsignedInteger);
+  }
+
+  private static boolean isNull(Expression value) {
+    return value instanceof Cast cast
+        ? isNull(cast.child())
+        : Terms.isUntyped(value) || (value instanceof Literal constant && constant.value() == null);
+  }
+
+  /** Like {@link #plain}, but the result is an unsigned integer. */
+  static Expression plainUnsigned(Expression value) {
+    Expression plain = Terms.copy(value);
+    plain.setTagValue(STAYS_UNSIGNED, true);
+    return plain;
+  }
+
+  /** Makes a BIGINT unsigned. It fails if it is negative. */
+  static Expression nonNegative(Expression value) {
+    return invoke(MysqlOperators.class, NON_NEGATIVE, BIGINT, value);
+  }
+
+  /** Casts between dates and timestamps. A zero date remains one in every time zone. */
+  static Expression castDate(Expression value, DataType type) {
+    if ((value.dataType() instanceof TimestampType) == (type instanceof TimestampType)
+        || DateTimeUtils.getZoneId(sessionZone()).normalized().equals(ZoneOffset.UTC)) {
+      return cast(value, type);
+    }
+    return ifZero(value, zero(type), cast(value, type));
+  }
+
+  /** Returns NULL for a zero date, which is not a day of the calendar. */
+  static Expression nonZero(Expression date) {
+    return ifZero(date, nullOf(date.dataType()), date);
+  }
+
+  /** Chooses between two results, with operators that the stores and Spark can evaluate. */
+  static Expression ifZero(Expression date, Expression forZero, Expression otherwise) {
+    return mayBeZero(date)
+        ? new If(new EqualTo(date, zero(date.dataType())), forZero, otherwise)
+        : otherwise;
+  }
+
+  private static Literal zero(DataType type) {
+    return new Literal(
+        type instanceof DateType ? (Object) ZeroDates.DAYS : (Object) ZeroDates.MICROS, type);
+  }
+
+  /** Excludes the clock and the results of arithmetic, so that nested calls are not repeated. */
+  private static boolean mayBeZero(Expression value) {
+    if (!isDateOrTimestamp(value) || !value.deterministic()) {
+      return false;
+    } else if (value instanceof Cast cast) {
+      return mayBeZero(cast.child());
+    }
+    return !(value instanceof CurrentTimestampLike
+        || value instanceof CurrentDate
+        || value instanceof TruncTimestamp
+        || value.children().exists(Terms::isInterval)
+        || value instanceof DateAdd);
+  }
+}

@@ -1,0 +1,141 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.sql.expression.mysql.Terms.isDate;
+import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.Terms.isFloating;
+import static io.arrowraft.sql.expression.mysql.Terms.isInterval;
+import static io.arrowraft.sql.expression.mysql.Terms.isString;
+import static io.arrowraft.sql.expression.mysql.Terms.isTime;
+import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
+
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.LeafExpression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.OffsetWindowFunction;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+
+/**
+ * Derives the {@code n} of MySQL's {@code DATETIME(n)} and {@code TIME(n)}, which Catalyst's types
+ * lack. A column has it in its metadata, and a call in a tag. It is unknown for a parameter and for
+ * a function that only Spark has.
+ */
+final class FractionDigits {
+  static final int MAX = 6;
+
+  private static final TreeNodeTag<Integer> DIGITS = new TreeNodeTag<>("arrowraft.fractionDigits");
+
+  /** Dots can also separate the parts of a date. */
+  private static final Pattern FRACTION = Pattern.compile("(?:^[^.]*+|:\\d++)\\.(\\d*+)[^.]*+$");
+
+  private FractionDigits() {}
+
+  /** Returns the fractional digits that a value has as a time, after any conversion. */
+  static OptionalInt of(Expression given) {
+    if (given.containsTag(DIGITS)) {
+      return OptionalInt.of(given.getTagValue(DIGITS).get());
+    }
+    Expression value = DeclaredColumns.origin(given);
+    if (value instanceof OffsetWindowFunction) {
+      return widest(list(value.children()).stream().filter(FractionDigits::isTemporal).toList());
+    } else if (isString(value) && value instanceof Literal text) {
+      Matcher fraction = FRACTION.matcher(String.valueOf(text.value()));
+      return OptionalInt.of(fraction.find() ? Math.min(MAX, fraction.group(1).length()) : 0);
+    } else if (isString(value) || isFloating(value)) {
+      return Terms.isConstant(value) ? OptionalInt.empty() : OptionalInt.of(MAX);
+    } else if (isDate(value) || !isTemporal(value)) {
+      return OptionalInt.of(Math.min(MAX, Decimals.scale(value)));
+    }
+    return DeclaredType.of(value).map(DeclaredType::timePrecision).stream()
+        .mapToInt(digits -> digits)
+        .findFirst();
+  }
+
+  /** Records the digits of the resolved call of a function, if it returns a time or an interval. */
+  static Expression record(String function, List<Expression> arguments, Expression call) {
+    return isTemporal(call) && !isDate(call) ? with(call, ofCall(function, arguments)) : call;
+  }
+
+  /** Gives a time the largest digits of the values that it may stand for. */
+  static Expression shared(Expression value, List<Expression> alternatives) {
+    return isTimestamp(value) || isTime(value) ? with(value, widest(alternatives)) : value;
+  }
+
+  private static Expression with(Expression value, OptionalInt digits) {
+    if (digits.isEmpty() || of(value).equals(digits)) {
+      return value;
+    }
+    // Other calls can share a leaf.
+    Expression own = value instanceof LeafExpression ? Terms.copy(value) : value;
+    own.setTagValue(DIGITS, digits.getAsInt());
+    return own;
+  }
+
+  private static OptionalInt ofCall(String function, List<Expression> a) {
+    return switch (function.replace(Terms.INTERNAL_PREFIX, "")) {
+      case "now",
+          "current_timestamp",
+          "localtime",
+          "localtimestamp",
+          "sysdate",
+          "utc_timestamp",
+          "curtime",
+          "current_time",
+          "utc_time" ->
+          requested(a, 0);
+      case "cast" -> requested(a, 2);
+      case "convert_tz", "from_unixtime", "nullif", "sec_to_time" -> of(a.get(0));
+      case "timestamp", "time", "timediff", "addtime", "subtime", "maketime" -> widest(a);
+      case "if",
+          "case",
+          "coalesce",
+          "ifnull",
+          "greatest",
+          "least",
+          "+",
+          "-",
+          "date_add",
+          "adddate",
+          "date_sub",
+          "subdate" ->
+          widest(a.stream().filter(FractionDigits::isTemporal).toList());
+      case "timestampadd" -> contains(a.get(0), "MICRO") ? OptionalInt.of(MAX) : of(a.get(2));
+      case "interval" ->
+          contains(a.get(1), "MICRO")
+              ? OptionalInt.of(MAX)
+              : a.get(1).equals(Terms.literal("SECOND")) ? of(a.get(0)) : OptionalInt.of(0);
+      case "str_to_date" ->
+          OptionalInt.of(a.get(1) instanceof Literal && !contains(a.get(1), "%f") ? 0 : MAX);
+      default -> OptionalInt.empty();
+    };
+  }
+
+  private static boolean contains(Expression constant, String part) {
+    return String.valueOf(constant.eval(null)).contains(part);
+  }
+
+  private static OptionalInt requested(List<Expression> arguments, int position) {
+    if (position >= arguments.size()) {
+      return OptionalInt.of(0);
+    }
+    return arguments.get(position) instanceof Literal size && size.value() instanceof Number digits
+        ? OptionalInt.of(Math.max(0, Math.min(MAX, digits.intValue())))
+        : OptionalInt.empty();
+  }
+
+  private static OptionalInt widest(List<Expression> values) {
+    List<OptionalInt> all = values.stream().map(FractionDigits::of).toList();
+    return all.contains(OptionalInt.empty())
+        ? OptionalInt.empty()
+        : all.stream().mapToInt(OptionalInt::getAsInt).max();
+  }
+
+  private static boolean isTemporal(Expression value) {
+    return isDateOrTimestamp(value) || isInterval(value);
+  }
+}

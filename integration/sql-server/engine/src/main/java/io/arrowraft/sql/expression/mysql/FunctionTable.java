@@ -1,0 +1,191 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.Conversions.text;
+import static io.arrowraft.sql.expression.mysql.Terms.INTERNAL_PREFIX;
+import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
+import static io.arrowraft.sql.expression.mysql.Terms.literal;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.runtime.MysqlEncodings;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.FunctionIdentifier;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.ExpressionInfo;
+import scala.Option;
+
+/** Defines functions in a registry, in place of Spark's functions of the same names. */
+final class FunctionTable {
+  /** The largest number of arguments of a function that accepts any number. */
+  static final int ANY = Integer.MAX_VALUE;
+
+  /** Starts the name under which a replaced function keeps Spark's meaning. */
+  static final String SPARK_PREFIX = "spark_";
+
+  private final FunctionRegistry registry;
+
+  FunctionTable(FunctionRegistry registry) {
+    this.registry = registry;
+  }
+
+  /** The resolved arguments of a call. */
+  record CallArguments(String function, List<Expression> all) {
+    int size() {
+      return all.size();
+    }
+
+    Expression get(int position) {
+      return all.get(position);
+    }
+
+    /** Returns an optional argument. */
+    Expression get(int position, Object absent) {
+      return position < size() ? get(position) : literal(absent);
+    }
+
+    Expression string(int position) {
+      return text(get(position));
+    }
+
+    /** Like {@link #string}, for a function that has no meaning for a binary string. */
+    Expression characters(int position) {
+      if (isBinary(get(position))) {
+        throw SqlError.UNSUPPORTED.exception(
+            "%s does not accept binary strings. Use CAST(... AS CHAR).", upperCaseName());
+      }
+      return text(get(position));
+    }
+
+    /** Returns the value of an argument that must be a literal, in upper case. */
+    String keyword(int position) {
+      Object value = get(position).foldable() ? get(position).eval(null) : null;
+      if (value == null) {
+        throw SqlError.INVALID_ARGUMENT.exception(
+            "Argument %d of %s must be a literal, and not NULL.", position + 1, upperCaseName());
+      }
+      return value.toString().toUpperCase(Locale.ROOT);
+    }
+
+    List<Expression> from(int position, UnaryOperator<Expression> conversion) {
+      return all.stream().skip(position).map(conversion).toList();
+    }
+
+    String upperCaseName() {
+      return function.replace(INTERNAL_PREFIX, "").toUpperCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * Defines functions with between {@code min} and {@code max} arguments. Spaces separate names.
+   */
+  void define(String names, int min, int max, Function<CallArguments, Expression> body) {
+    for (String name : names.split(" ", -1)) {
+      FunctionIdentifier identifier = identifier(name);
+      if (registry.functionExists(identifier)) {
+        register(SPARK_PREFIX + name, arguments -> spark(name, arguments));
+        registry.dropFunction(identifier);
+      }
+      register(
+          name,
+          arguments -> {
+            CallArguments call = new CallArguments(name, arguments);
+            if (arguments.size() < min || arguments.size() > max) {
+              throw SqlError.WRONG_ARGUMENT_COUNT.exception(
+                  "%s needs %s arguments, but has %d.",
+                  call.upperCaseName(),
+                  min == max ? min : max == ANY ? "at least " + min : min + " to " + max,
+                  arguments.size());
+            }
+            return body.apply(call);
+          });
+    }
+  }
+
+  /**
+   * Defines functions that count or search characters. If the argument at {@code subject} is a
+   * binary string, the body receives all strings with one character for each byte.
+   */
+  void defineOnStrings(
+      String names, int min, int max, int subject, Function<CallArguments, Expression> body) {
+    define(
+        names,
+        min,
+        max,
+        call -> {
+          if (!isBinary(call.get(subject))) {
+            return body.apply(call);
+          }
+          Expression result =
+              body.apply(
+                  new CallArguments(call.function(), call.from(0, FunctionTable::byteCharacters)));
+          return Terms.isString(result)
+              ? Terms.invoke(MysqlEncodings.class, "characterBytes", Terms.BINARY, result)
+              : result;
+        });
+  }
+
+  private static Expression byteCharacters(Expression value) {
+    return isBinary(value) || Terms.isString(value) || Terms.isJson(value)
+        ? MysqlCollations.collate(
+            Terms.invoke(
+                MysqlEncodings.class, "byteCharacters", Terms.STRING, Conversions.bytes(value)),
+            MysqlCollations.BINARY)
+        : value;
+  }
+
+  /** Defines functions with one argument. */
+  void define(String names, UnaryOperator<Expression> body) {
+    define(names, 1, 1, call -> body.apply(call.get(0)));
+  }
+
+  /** Defines the function that stands for an operator or for special syntax. */
+  void defineInternal(String name, int min, int max, Function<CallArguments, Expression> body) {
+    define(INTERNAL_PREFIX + name, min, max, body);
+  }
+
+  /** Keeps Spark's functions, but converts their arguments as MySQL does. */
+  void convertArguments(String names, int count, UnaryOperator<Expression> conversion) {
+    define(names, count, count, call -> spark(call.function(), call.from(0, conversion)));
+  }
+
+  /** Rejects functions whose meaning in MySQL is not implemented, and differs in Spark. */
+  void reject(String names) {
+    define(
+        names,
+        0,
+        ANY,
+        call -> {
+          throw SqlError.UNSUPPORTED.exception(
+              "MySQL's function %s is not supported. Spark's function of this name returns other"
+                  + " values; call it as %s%s.",
+              call.upperCaseName(), SPARK_PREFIX, call.function());
+        });
+  }
+
+  /** Calls Spark's own function of a name. */
+  static Expression spark(String name, List<Expression> arguments) {
+    FunctionRegistry builtin = FunctionRegistry.builtin();
+    return builtin.lookupFunctionBuilder(identifier(name)).get().apply(seq(arguments));
+  }
+
+  static Expression spark(String name, Expression... arguments) {
+    return spark(name, List.of(arguments));
+  }
+
+  private void register(String name, Function<List<Expression>, Expression> builder) {
+    registry.registerFunction(
+        identifier(name),
+        new ExpressionInfo(FunctionTable.class.getName(), name),
+        arguments -> builder.apply(list(arguments)));
+  }
+
+  static FunctionIdentifier identifier(String name) {
+    return new FunctionIdentifier(name, Option.apply("builtin"), Option.apply("system"));
+  }
+}

@@ -1,0 +1,109 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
+import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
+import static io.arrowraft.sql.expression.mysql.Terms.DOUBLE;
+import static io.arrowraft.sql.expression.mysql.Terms.STRING;
+import static io.arrowraft.sql.expression.mysql.Terms.invoke;
+import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
+import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
+import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
+import static io.arrowraft.sql.expression.mysql.Terms.literal;
+
+import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.sql.expression.runtime.MysqlConversions;
+import io.arrowraft.sql.expression.runtime.VariableValues;
+import io.arrowraft.sql.expression.runtime.WideNumbers;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.expressions.CaseWhen;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DecimalType;
+
+/**
+ * Reads of a numeric user variable that the statement also assigns.
+ *
+ * <p>As in MySQL, the initial type of the variable determines the types of expressions, but each
+ * operator reads the current value in the type in which it computes. After {@code SET @s = 0},
+ * {@code @s := @s + price} is a decimal addition, so it reads the fraction of the previous sum.
+ *
+ * <p>A read is a call of {@link VariableValues} on the text of the value. A conversion to a
+ * decimal, a double or a string replaces that call.
+ */
+public final class NumericVariables {
+  private NumericVariables() {}
+
+  /** Reads a variable of an initial type, given the text of its current value. */
+  public static Expression read(String name, DataType type, Expression text) {
+    if (type instanceof DecimalType) {
+      return WideDecimals.ofUnknownScale(
+          invoke(VariableValues.class, "asDecimal", BINARY, text, literal(name)));
+    }
+    return invoke(
+        VariableValues.class,
+        type.equals(BIGINT) ? "asInteger" : "asDouble",
+        type,
+        text,
+        literal(name));
+  }
+
+  /** Returns whether a value is a result of {@link #read}. */
+  public static boolean isRead(Expression value) {
+    return call(value) != null;
+  }
+
+  private static StaticInvoke call(Expression value) {
+    Expression inner = WideDecimals.isWide(value) ? WideDecimals.digits(value) : value;
+    return isNumber(value)
+            && inner instanceof StaticInvoke call
+            && call.staticObject() == VariableValues.class
+        ? call
+        : null;
+  }
+
+  /** Also accepts {@code IF(same_group, @total, 0)}, which passes a conversion to its branches. */
+  static boolean isReadOrChosen(Expression value) {
+    return isRead(value)
+        || ((value instanceof If || value instanceof CaseWhen)
+            && !value.deterministic()
+            && value.children().exists(NumericVariables::isReadOrChosen));
+  }
+
+  /** Converts a value for which {@link #isReadOrChosen} holds to the digits of a wide decimal. */
+  static Expression digits(Expression value) {
+    return isRead(value)
+        ? invoke(
+            WideNumbers.class,
+            "ofText",
+            BINARY,
+            call(value).arguments().head(),
+            literal(Warnings.IGNORE))
+        : mapBranches(value, WideDecimals::digits);
+  }
+
+  /** Converts a value for which {@link #isReadOrChosen} holds to a double. */
+  static Expression real(Expression value) {
+    return isRead(value)
+        ? invoke(
+            MysqlConversions.class,
+            "toDouble",
+            DOUBLE,
+            call(value).arguments().head(),
+            literal(Warnings.IGNORE))
+        : mapBranches(value, Conversions::real);
+  }
+
+  /** Converts a value for which {@link #isRead} holds to a string. */
+  static Expression text(Expression value) {
+    Expression text = call(value).arguments().head();
+    return isInteger(value)
+        ? invoke(VariableValues.class, "integerText", STRING, text, call(value).arguments().last())
+        : text;
+  }
+
+  private static Expression mapBranches(Expression choice, UnaryOperator<Expression> conversion) {
+    return choice.mapChildren(part -> isBoolean(part) ? part : conversion.apply(part));
+  }
+}

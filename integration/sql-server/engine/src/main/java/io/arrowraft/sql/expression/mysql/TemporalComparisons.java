@@ -1,0 +1,114 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.sql.expression.mysql.Conversions.number;
+import static io.arrowraft.sql.expression.mysql.Conversions.text;
+import static io.arrowraft.sql.expression.mysql.Terms.BOOLEAN;
+import static io.arrowraft.sql.expression.mysql.Terms.DATETIME;
+import static io.arrowraft.sql.expression.mysql.Terms.TIME;
+import static io.arrowraft.sql.expression.mysql.Terms.invoke;
+import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
+import static io.arrowraft.sql.expression.mysql.Terms.isString;
+import static io.arrowraft.sql.expression.mysql.Terms.isTime;
+import static io.arrowraft.sql.expression.mysql.Terms.literal;
+
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.expression.mysql.MysqlComparisons.Operator;
+import io.arrowraft.sql.expression.runtime.ComparedTimes;
+import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Or;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+
+/**
+ * Comparisons of times and dates with strings and numbers. Unlike {@code CAST}, a comparison never
+ * converts an invalid value to NULL, so {@code opens <> ''} is true for every time.
+ */
+final class TemporalComparisons {
+  /** Microseconds that exceed every TIME. */
+  private static final long BEYOND_ALL_TIMES = Long.MAX_VALUE / 2;
+
+  /** Marks an attribute that is not a column for MySQL, such as that of {@code max(created)}. */
+  static final TreeNodeTag<Boolean> FUNCTION_RESULT = new TreeNodeTag<>("function result");
+
+  private TemporalComparisons() {}
+
+  /**
+   * Compares as times if the constant is a valid time, and otherwise as strings or numbers. The
+   * constant may be a parameter, so the expression covers both cases. An index can serve its first
+   * conjunct.
+   */
+  static Expression timeWithConstant(Operator operator, Expression time, Expression constant) {
+    Expression asTimes = operator.of(time, comparedTime(operator, time, constant));
+    if (operator == Operator.EQUAL || operator == Operator.NULL_SAFE_EQUAL) {
+      return asTimes;
+    }
+    Expression unconverted =
+        isString(constant)
+            ? operator.of(text(time), constant)
+            : operator.of(number(time), number(constant));
+    return new And(
+        asTimes,
+        new Or(invoke(ComparedTimes.class, "isTime", BOOLEAN, text(constant)), unconverted));
+  }
+
+  /** An invalid constant becomes a value that no time equals, or a bound that all times satisfy. */
+  static Expression comparedTime(Operator operator, Expression time, Expression constant) {
+    boolean isLowerBound = operator.weak() == Operator.GREATER_OR_EQUAL;
+    return Terms.lenient(
+        ComparedTimes.class,
+        "timeOr",
+        TIME,
+        text(constant),
+        comparedDigits(time),
+        literal(isLowerBound ? -BEYOND_ALL_TIMES : BEYOND_ALL_TIMES));
+  }
+
+  /** Converts a constant bound of {@code time BETWEEN}, and returns any other unchanged. */
+  static Expression bound(Expression value, Expression bound) {
+    return isTime(value) && isString(bound) && isConstant(bound)
+        ? invoke(ComparedTimes.class, "timeBound", TIME, bound, comparedDigits(value))
+        : bound;
+  }
+
+  /** A constant is rounded to the precision of a column, but not to that of an expression. */
+  private static Expression comparedDigits(Expression time) {
+    return literal(
+        DeclaredType.of(time).map(DeclaredType::timePrecision).orElse(FractionDigits.MAX));
+  }
+
+  /** Only a column converts a number to its type, so {@code now() > 20990101} is true. */
+  static boolean comparesAsNumber(Expression value, Expression constant) {
+    boolean isColumn =
+        value.children().isEmpty()
+            && !isConstant(value)
+            && !(value instanceof SubqueryExpression)
+            && value.getTagValue(FUNCTION_RESULT).isEmpty();
+    return !isColumn
+        && Terms.isNumber(constant)
+        && (isTime(value) || Terms.isDateOrTimestamp(value));
+  }
+
+  /** In {@code date_column = string_column}, the string loses its time of day. */
+  static Expression operand(Expression value, Expression other) {
+    return isString(value) && !isConstant(value) && Terms.isDate(other) && !isConstant(other)
+        ? Conversions.date(datetime(value))
+        : value;
+  }
+
+  /** Converts an operand of a comparison with a date. */
+  static Expression datetime(Expression operand) {
+    if (!isString(operand) && !Terms.isBoolean(operand)) {
+      return Conversions.datetime(operand);
+    }
+    return isConstant(operand)
+        ? Conversions.parsedDatetime("comparedDatetime", operand, DATETIME)
+        : Terms.lenient(
+            ComparedTimes.class,
+            "datetimeOrZero",
+            DATETIME,
+            text(operand),
+            literal(Terms.sessionZone()),
+            literal(false));
+  }
+}

@@ -1,0 +1,72 @@
+package io.arrowraft.sql.expression.runtime;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.table.ZeroDates;
+import java.time.DateTimeException;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import org.apache.spark.unsafe.types.UTF8String;
+
+/** Converts the strings that are compared with a time, a date or a year. No result is NULL. */
+public final class ComparedTimes {
+  /** MySQL reads more forms than {@link MysqlDateText}, such as ':30' and '2024/1/2 9.30'. */
+  private static final Pattern POSSIBLE_TIME = Pattern.compile("\\s*+(-?+[:.]|(\\d++\\D++){3})\\d");
+
+  private static final Pattern ZERO = Pattern.compile("\\s*+0++\\s*+");
+  private static final int YEAR_DIGITS = 4;
+
+  private ComparedTimes() {}
+
+  public static boolean isTime(UTF8String text) {
+    return parse(text).isPresent();
+  }
+
+  /** Returns the time with some fractional digits, or a substitute if it is invalid. */
+  public static long timeOr(UTF8String text, int digits, long substitute, int severity) {
+    OptionalLong time = parse(text);
+    if (time.isPresent()) {
+      return MysqlDates.roundTime(time.getAsLong(), digits);
+    } else if (POSSIBLE_TIME.matcher(text.toString()).lookingAt()) {
+      throw invalid(text);
+    } else if (!text.toString().isBlank()) {
+      Warnings.report(severity, SqlError.INVALID_DATETIME, invalid(text).getMessage());
+    }
+    return substitute;
+  }
+
+  /** Converts a bound of {@code BETWEEN}, in which an empty string is midnight. */
+  public static long timeBound(UTF8String text, int digits) {
+    return text.toString().isBlank()
+        ? 0
+        : MysqlDates.roundTime(parse(text).orElseThrow(() -> invalid(text)), digits);
+  }
+
+  private static OptionalLong parse(UTF8String text) {
+    try {
+      long time = MysqlDateText.scanTime(text);
+      return Math.abs(time) <= MysqlDates.TIME_MAX ? OptionalLong.of(time) : OptionalLong.empty();
+    } catch (DateTimeException invalid) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private static SqlException invalid(UTF8String text) {
+    return SqlError.INVALID_COMPARED_DATE.exception(
+        "Incorrect TIME value: '%s'. Use the form hh:mm:ss.", MysqlStrings.excerpt(text));
+  }
+
+  /** Like {@link MysqlConversions#toDatetime}, but an invalid string is the zero date. */
+  public static long datetimeOrZero(
+      UTF8String text, UTF8String zone, boolean instant, int severity) {
+    return Objects.requireNonNullElse(
+        MysqlConversions.toDatetime(text, zone, instant, severity), ZeroDates.MICROS);
+  }
+
+  /** Returns whether a string stands for the year 2000, as '0' and '00' do, but not '0000'. */
+  public static boolean isShortZero(UTF8String text) {
+    return text.numBytes() != YEAR_DIGITS && ZERO.matcher(text.toString()).matches();
+  }
+}

@@ -1,0 +1,341 @@
+package io.arrowraft.sql.optimize;
+
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+
+import io.arrowraft.catalog.view.ViewDefinition;
+import io.arrowraft.spark.catalog.TikvTable;
+import io.arrowraft.spark.changelog.TikvChangelog;
+import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.cluster.QueryTimestamp;
+import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.options.NativeTypes;
+import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.shared.ddl.ViewConditions;
+import io.arrowraft.sql.catalog.SqlTable;
+import io.arrowraft.sql.catalog.StoredRelation;
+import io.arrowraft.sql.catalog.metadata.InformationSchema;
+import io.arrowraft.sql.catalog.metadata.SystemRelation;
+import io.arrowraft.sql.catalog.metadata.SystemTables;
+import io.arrowraft.sql.catalog.metadata.ViewText;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.collation.CollationRule;
+import io.arrowraft.sql.expression.collation.SparkSqlViews;
+import io.arrowraft.sql.expression.limit.ConstantCall;
+import io.arrowraft.sql.expression.mysql.CharComparisons;
+import io.arrowraft.sql.expression.mysql.DialectRules;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.StatementTemplate;
+import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.text.Token.Kind;
+import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.table.TableName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.spark.sql.catalyst.AliasIdentifier;
+import org.apache.spark.sql.catalyst.QueryPlanningTracker;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistry$;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistryBase;
+import org.apache.spark.sql.catalyst.analysis.RelationChanges;
+import org.apache.spark.sql.catalyst.analysis.RelationTimeTravel;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedTableValuedFunction;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.catalyst.plans.logical.ScriptTransformation;
+import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
+import org.apache.spark.sql.catalyst.trees.TreePattern;
+import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.connector.catalog.Changelog;
+import org.apache.spark.sql.connector.catalog.ChangelogContext;
+import org.apache.spark.sql.execution.datasources.v2.ChangelogTable;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
+import scala.Option;
+import scala.collection.immutable.Seq;
+
+/**
+ * Parses and analyzes one text of Spark's dialect: a statement, or the query of a view that it
+ * reads.
+ */
+final class QueryAnalysis {
+  private static final int VIEW_DEPTH_MAX = 16;
+
+  /** The parser needs about 1 KB of heap for a token, and it cannot be cancelled. */
+  private static final int TOKENS_MAX = 150_000;
+
+  private final SqlText text;
+  private final Optional<String> namespace;
+  private final Relations relations;
+  private final Parameters parameters;
+  private final StatementContext context;
+  private final int viewDepth;
+
+  QueryAnalysis(
+      SqlText text,
+      Optional<String> namespace,
+      Relations relations,
+      Parameters parameters,
+      StatementContext context,
+      int viewDepth) {
+    this.text = text;
+    this.namespace = namespace;
+    this.relations = relations;
+    this.parameters = parameters;
+    this.context = context;
+    this.viewDepth = viewDepth;
+  }
+
+  TokenParser parser(List<Token> tokens) {
+    if (tokens.size() > TOKENS_MAX) {
+      throw ParsedSize.tooComplex("it has more than " + TOKENS_MAX + " tokens");
+    }
+    List<Token> rewritten = LockingClauses.toHints(text, SyntaxRewrites.apply(text, tokens));
+    return new TokenParser(text, rewritten, parameters);
+  }
+
+  LogicalPlan analyze(LogicalPlan parsed) {
+    new ParsedSize().check(parsed);
+    LogicalPlan rewritten = QueryRewrites.apply(parsed);
+    return CatalystSetup.INSTANCE
+        .analyzer(this::resolveNames, CharComparisons::pad)
+        .executeAndCheck(
+            PlanTrees.transformExpressions(rewritten, ConstantCall::ofOperator),
+            new QueryPlanningTracker(Option.empty()));
+  }
+
+  /** Resolves relations and checks function names. The analyzer calls it for each subquery, too. */
+  private LogicalPlan resolveNames(LogicalPlan plan) {
+    context.checkCancelled();
+    return plan.resolveOperatorsUp(everywhere(this::resolveNode));
+  }
+
+  LogicalPlan resolveNode(LogicalPlan node) {
+    if (node instanceof UnresolvedRelation relation) {
+      return relation(relation, OptionalLong.empty());
+    } else if (node instanceof RelationTimeTravel travel) {
+      return timeTravel(travel);
+    } else if (node instanceof UnresolvedTableValuedFunction call) {
+      requireFunction(call.name(), DialectRules.of(Dialect.SPARK).tableFunctions());
+    } else if (node instanceof RelationChanges changes) {
+      return changes(changes);
+    } else if (node instanceof ScriptTransformation) {
+      throw SqlError.UNSUPPORTED.exception(
+          "TRANSFORM is not supported in the SQL server. Run the query in a Spark application.");
+    }
+    for (Expression expression : list(node.expressions())) {
+      if (expression.containsPattern(TreePattern.UNRESOLVED_FUNCTION())) {
+        for (UnresolvedFunction call : Trees.nodes(expression, UnresolvedFunction.class)) {
+          if (!call.isInternal()) {
+            requireFunction(call.nameParts(), DialectRules.of(Dialect.SPARK).functions());
+          }
+        }
+      }
+    }
+    return LockingClauses.resolve(node);
+  }
+
+  private static void requireFunction(Seq<String> name, FunctionRegistryBase<?> functions) {
+    boolean builtin = name.size() == 1 || name.apply(name.size() - 2).equalsIgnoreCase("builtin");
+    if (!builtin
+        || !functions.functionExists(
+            FunctionRegistry$.MODULE$.builtinFunctionIdentifier(name.last()))) {
+      throw SqlError.UNKNOWN_FUNCTION.exception("FUNCTION %s does not exist", name.mkString("."));
+    }
+  }
+
+  private LogicalPlan timeTravel(RelationTimeTravel travel) {
+    if (!(travel.relation() instanceof UnresolvedRelation relation)) {
+      throw SqlError.UNSUPPORTED.exception("AS OF requires the name of a table.");
+    }
+    if (travel.version().isDefined()) {
+      return relation(relation, OptionalLong.of(TikvTable.parseVersion(travel.version().get())));
+    }
+    Expression time = new Cast(travel.timestamp().get(), DataTypes.TimestampType, Option.empty());
+    LogicalPlan query = new Project(seq(List.of(PlanTrees.alias(time, "t"))), new OneRowRelation());
+    Object micros =
+        CatalystSetup.INSTANCE.optimize(analyze(query)).plan() instanceof Project folded
+                && folded.projectList().head() instanceof Alias alias
+                && alias.child() instanceof Literal literal
+            ? literal.value()
+            : null;
+    if (!(micros instanceof Long known) || known < 1_000) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "TIMESTAMP AS OF requires a constant time after 1970-01-01, but got %s.",
+          travel.timestamp().get().sql());
+    }
+    TikvCluster cluster = ConnectedCluster.at(context.engine().location());
+    return relation(relation, OptionalLong.of(cluster.timestampAt(known / 1_000)));
+  }
+
+  /** Resolves {@code CHANGES FROM} to the connector's changelog, which the router reads. */
+  private LogicalPlan changes(RelationChanges changes) {
+    if (!(changes.relation() instanceof UnresolvedRelation relation) || relation.isStreaming()) {
+      throw SqlError.UNSUPPORTED.exception("CHANGES requires the name of a table, without STREAM.");
+    }
+    TableName written = Relations.qualify(list(relation.multipartIdentifier()), namespace);
+    TableName name = relations.stored(written, OptionalLong.empty(), Privilege.SELECT).name();
+    relations.preventCaching();
+    ChangelogContext range = changes.changelogContext();
+    TikvCluster cluster = ConnectedCluster.at(context.engine().location());
+    Changelog changelog =
+        TikvChangelog.of(cluster, name, range, NativeTypes.ALL.asOptions())
+            .orElseThrow(
+                () ->
+                    SqlError.UNKNOWN_TABLE.exception(
+                        "%s is not a table at the end of the range of changes.", name));
+    return qualified(
+        name,
+        DataSourceV2Relation.create(
+            new ChangelogTable(changelog, range, false), Option.empty(), Option.empty()));
+  }
+
+  private LogicalPlan relation(UnresolvedRelation relation, OptionalLong timestamp) {
+    TableName name = Relations.qualify(list(relation.multipartIdentifier()), namespace);
+    if (relation.isStreaming() || !relation.options().isEmpty()) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Table %s cannot be read as a stream or with options in the SQL server.", name);
+    }
+    // A read ahead of the placement driver is not repeatable, and would move the timestamps of
+    // one-phase commits into the future.
+    timestamp.ifPresent(
+        at -> QueryTimestamp.fixed(ConnectedCluster.at(context.engine().location()), at));
+    Optional<SystemRelation> system =
+        SystemTables.find(name.namespace(), name.name()).filter(any -> timestamp.isEmpty());
+    if (system.isEmpty() && InformationSchema.isNamed(name.namespace())) {
+      throw Relations.unknown(name.toString(), null);
+    }
+    return qualified(name, system.map(relations::system).orElseGet(() -> stored(name, timestamp)));
+  }
+
+  static LogicalPlan qualified(TableName name, LogicalPlan rows) {
+    Seq<String> qualifier = seq(List.of(Relations.CATALOG, name.namespace()));
+    return new SubqueryAlias(new AliasIdentifier(name.name(), qualifier), rows);
+  }
+
+  private LogicalPlan stored(TableName name, OptionalLong timestamp) {
+    // A view does not see temporary tables.
+    TableName visible = viewDepth == 0 ? context.session().temporaryTables().resolve(name) : name;
+    StoredRelation stored = relations.stored(visible, timestamp, Privilege.SELECT);
+    if (stored instanceof StoredRelation.OfTable table) {
+      return new SqlTable(table.schema(), Optional.empty(), false, timestamp).relation();
+    }
+    if (timestamp.isPresent()) {
+      throw SqlError.UNSUPPORTED.exception("AS OF applies to tables, and %s is a view.", name);
+    }
+    return view(stored.name(), ((StoredRelation.OfView) stored).definition());
+  }
+
+  static void requireViewDepth(TableName view, int depth) {
+    if (depth >= VIEW_DEPTH_MAX) {
+      throw SqlError.UNSUPPORTED.exception(
+          "View %s refers to itself, or more than %d views are nested.", view, VIEW_DEPTH_MAX);
+    }
+  }
+
+  /** Analyzes a view with its own namespace and settings, and the privileges of the invoker. */
+  private LogicalPlan view(TableName name, ViewDefinition view) {
+    requireViewDepth(name, viewDepth);
+    if (ViewText.isMysqlOnly(view)) {
+      throw SqlError.UNSUPPORTED.exception(
+          "View %s has no equivalent in Spark SQL. Read it after SET arrowraft_dialect = 'mysql'.",
+          name);
+    }
+    SqlText query = SqlText.parse(view.query(), Dialect.SPARK);
+    if (query.tokens().stream()
+        .anyMatch(t -> t.kind() == Kind.STRING && StatementTemplate.isRelativeDate(t.text()))) {
+      relations.preventCaching();
+    }
+    Optional<String> own =
+        view.namespace().stream().findFirst().filter(n -> view.catalog().isEmpty());
+    QueryAnalysis inner =
+        new QueryAnalysis(query, own, relations, parameters, context, viewDepth + 1);
+    SQLConf settings = SQLConf.get().clone();
+    view.settings().forEach(settings::setConfString);
+    LogicalPlan rows =
+        SQLConf.withExistingConf(
+            settings,
+            () -> viewColumns(name, view, inner.analyze(inner.parser(query.tokens()).query())));
+    if (ViewText.mysql(view).isEmpty()) {
+      SparkSqlViews.mark(rows);
+    } else if (CollationRule.unknownToSpark(rows).isPresent()) {
+      SparkSqlViews.exempt(rows);
+    }
+    return rows;
+  }
+
+  /**
+   * Rejects a view of a Spark application whose result depends on how Spark shows MySQL's types.
+   */
+  private static void requireSameAsInSpark(
+      TableName name, ViewDefinition view, MappedColumnUses uses) {
+    if (ViewConditions.of(view).isEmpty() && !uses.unsafe().isEmpty()) {
+      MappedColumnUses.Source source = uses.unsafe().iterator().next();
+      throw SqlError.UNSUPPORTED.exception(
+          "View %s was created in Spark, and computes with column '%s' of %s, for which Spark sees other values. Read it in Spark, or re-create it through the SQL server.",
+          name, source.column().name(), source.table());
+    }
+  }
+
+  /** Selects, names and converts the columns that the view had when it was created. */
+  private static LogicalPlan viewColumns(TableName name, ViewDefinition view, LogicalPlan query) {
+    MappedColumnUses uses = new MappedColumnUses(query);
+    requireSameAsInSpark(name, view, uses);
+    String mode = view.schemaMode().orElse("");
+    if (view.queryColumns().isEmpty() || mode.equals("EVOLUTION")) {
+      return new Project(seq(new ArrayList<>(list(query.output()))), query);
+    }
+    StructField[] declared = ViewText.columns(view).fields();
+    List<Attribute> unused = new ArrayList<>(list(query.output()));
+    List<NamedExpression> columns = new ArrayList<>();
+    for (int i = 0; i < declared.length; i++) {
+      String wanted = view.queryColumns().get(i);
+      DataType type = CharVarcharUtils.replaceCharVarcharWithString(declared[i].dataType());
+      Attribute column =
+          unused.stream()
+              .filter(each -> each.name().equalsIgnoreCase(wanted))
+              .findFirst()
+              .orElse(null);
+      boolean keepsType =
+          column != null
+              && (mode.equals("TYPE EVOLUTION")
+                  // Spark has recorded the type to which it maps the column.
+                  || uses.sourceOf(column).isPresent()
+                  // Spark has recorded a collation that the server applies itself.
+                  || (CollationCalls.isBinaryString(column.dataType())
+                      && CollationCalls.ofSparkType(type).isPresent())
+                  || DataType.equalsIgnoreNullability(column.dataType(), type));
+      if (!keepsType
+          && (column == null
+              || !(mode.equals("BINDING")
+                  ? Cast.canUpCast(column.dataType(), type)
+                  : Cast.canAnsiCast(column.dataType(), type)))) {
+        throw SqlError.UNKNOWN_COLUMN.exception(
+            "The query of view %s no longer returns column '%s' as %s. Re-create the view.",
+            name, wanted, type.sql());
+      }
+      unused.remove(column);
+      Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
+      columns.add(
+          PlanTrees.alias(keepsType ? column : new Cast(column, type, zone), declared[i].name()));
+    }
+    return new Project(seq(columns), query);
+  }
+}

@@ -1,0 +1,35 @@
+package io.arrowraft.sql.optimize;
+
+import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.table.TableSchema;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+
+/**
+ * The plan of a query. Its leaves are {@code DataSourceV2Relation}s, and its parameters are {@code
+ * ParameterSlot} expressions.
+ *
+ * @param resolved the query as it was written, without the effects of collations
+ * @param analyzed the plan before optimization, for the routes that optimize it differently
+ * @param tables the schemas that the plan depends on
+ * @param offset the {@code OFFSET} of the outermost query, which {@code FOUND_ROWS()} includes
+ */
+public record QueryPlan(
+    LogicalPlan resolved,
+    LogicalPlan analyzed,
+    LogicalPlan optimized,
+    List<ResultColumn> columns,
+    List<TableSchema> tables,
+    int offset)
+    implements PlannedStatement {
+  /** Returns the same plan with another value of {@link #offset}. */
+  public QueryPlan skipping(int rows) {
+    return new QueryPlan(resolved, analyzed, optimized, columns, tables, rows);
+  }
+
+  /** Returns the optimized plan without its locks, or empty if its result depends on chance. */
+  public Optional<LogicalPlan> withoutLocks() {
+    return optimized.deterministic() ? LockingClauses.remove(optimized) : Optional.empty();
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * Splits SQL text into tokens, by the lexical rules of MySQL or of Spark SQL.
+ *
+ * <p>Read {@link io.arrowraft.sql.parser.text.SqlText}, {@link io.arrowraft.sql.parser.text.Token} and {@code
+ * Lexer}. {@link io.arrowraft.sql.parser.text.TokenCursor} serves the parsers of small statements.
+ *
+ * <ol>
+ *   <li>Lexing takes linear time and does not recurse. Nesting is limited here, before any
+ *       recursive parser sees a statement.
+ *   <li>Spark's parser never receives the text of a client, only tokens that were decoded and
+ *       encoded again. The two lexers therefore cannot disagree about where a literal ends.
+ *   <li>No input produces a {@code PARAMETER} token.
+ * </ol>
+ *
+ * <p>A cursor belongs to one thread. All other public classes are immutable.
+ */
+package io.arrowraft.sql.parser.text;

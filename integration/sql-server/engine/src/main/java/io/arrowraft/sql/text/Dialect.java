@@ -1,7 +1,0 @@
-package io.arrowraft.sql.text;
-
-/** The meaning of the functions and casts that differ between MySQL and Spark SQL. */
-public enum Dialect {
-  MYSQL,
-  SPARK
-}

@@ -1,0 +1,180 @@
+package io.arrowraft.sql.command.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.sql.testing.TestSession;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that a stored expression is rejected unless it has the same value as in a query. */
+class StoredMeaningsTest {
+  private static final String COLUMNS =
+      "id INT PRIMARY KEY, n INT, p DECIMAL(10, 2), x DOUBLE, s VARCHAR(20), b BOOL, d DATETIME(6), j JSON";
+  private static final String ROWS =
+      """
+      (1, 0, 0.99, 2.5, 'abc', TRUE, '2024-02-29 23:59:59.999999'),
+      (2, -5, -2.50, -0.5, '', FALSE, '1969-12-31 00:00:00.5'),
+      (3, 7, 2.50, 1e10, ' aaa.É.ß ', NULL, '2000-01-01'),
+      (4, -1, -0.01, 0, '12', TRUE, NULL),
+      (5, NULL, NULL, NULL, NULL, NULL, '9999-12-31')
+      """;
+
+  /** The type of a column, followed by its expression. */
+  private static final List<String> ACCEPTED =
+      """
+      INT round(p * 3)
+      INT round(n / 2)
+      INT floor(p)
+      BIGINT ceil(x)
+      INT n % 3
+      INT n DIV 2
+      INT abs(n)
+      DECIMAL(12,1) p * 1.25
+      DECIMAL(12,2) n / 8
+      DECIMAL(12,2) round(p, 1)
+      DOUBLE sqrt(x * x + pow(n, 2))
+      DOUBLE sqrt(abs(p))
+      DOUBLE power(x, 3)
+      TEXT substring(s, 2, n)
+      TEXT substring(s, 2)
+      TEXT left(s, n)
+      TEXT right(s, n)
+      TEXT lpad(s, 5, 'xy')
+      TEXT rpad(n, 1, '0')
+      TEXT substring_index(s, '.', n)
+      TEXT replace(s, 'aa', n)
+      TEXT concat(s, n, p)
+      TEXT concat_ws(s, n, p)
+      TEXT concat(upper(s), lower(s), trim(s), ltrim(s), rtrim(s))
+      TEXT concat(md5(s), sha2(s, 256))
+      TEXT concat(date(d))
+      TEXT coalesce(nullif(s, ''), 'none')
+      INT instr(s, '')
+      INT instr(s, 'É')
+      INT char_length(s)
+      INT dayofweek(d) + 10 * second(d) + 1000 * dayofyear(d)
+      INT datediff(d, '2000-01-02')
+      INT if(b, n, 1)
+      BOOL s REGEXP '^[0-9]+$'
+      BOOL s LIKE '_b%'
+      BOOL b IN (0, 1) XOR n
+      BOOL d BETWEEN '2000-01-01' AND '2030-01-01' IS NOT TRUE
+      BOOL BINARY s = upper(s)
+      BOOL json_valid(s)
+      BIGINT n * 2147483647 + b
+      BIGINT n & 6
+      INT p * 3
+      INT n / 2
+      INT length(s)
+      INT greatest(n, 1)
+      INT CASE n WHEN 7 THEN b WHEN 0 THEN NULL ELSE -n END
+      DOUBLE sqrt(x)
+      TEXT substring(s FROM n)
+      TEXT rpad(s, n, 'x')
+      TEXT concat(s, b)
+      TEXT date_format(d, '%Y-%m')
+      DATE date(d) - INTERVAL 1 MONTH
+      TEXT j->>'$.a'
+      TEXT j->'$.bb[0]'
+      TEXT json_type(j)
+      INT json_length(j)
+      """
+          .lines()
+          .toList();
+
+  @Test
+  void generatedColumnsEqualTheAssignedResultsOfQueries() {
+    String definitions =
+        IntStream.range(0, ACCEPTED.size())
+            .mapToObj(i -> "g%1$d %2$s AS (%3$s), q%1$d %2$s".formatted(i, part(i, 0), part(i, 1)))
+            .collect(Collectors.joining(", "));
+    String assignments =
+        IntStream.range(0, ACCEPTED.size())
+            .mapToObj(i -> "q" + i + " = " + part(i, 1))
+            .collect(Collectors.joining(", "));
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run(
+          "CREATE TABLE t (" + COLUMNS + ", " + definitions + ")",
+          "INSERT INTO t (id, n, p, x, s, b, d) VALUES " + ROWS,
+          "UPDATE t SET j = elt(id, '{\"a\": null, \"bb\": [\"x\"]}', '{\"a\": {\"bb\": 1, \"c\": [2, 3]}}', '{\"a\": \"é\"}', '[1]')",
+          "UPDATE t SET " + assignments);
+      SoftAssertions all = new SoftAssertions();
+      for (int i = 0; i < ACCEPTED.size(); i++) {
+        all.assertThat(sql.rows("SELECT g" + i + " FROM t ORDER BY id"))
+            .as(ACCEPTED.get(i))
+            .isEqualTo(sql.rows("SELECT q" + i + " FROM t ORDER BY id"));
+      }
+      all.assertAll();
+    }
+  }
+
+  private static String part(int column, int position) {
+    return ACCEPTED.get(column).split(" ", 2)[position];
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CHECK (s REGEXP '^[[:digit:]]+$')",
+        "CHECK (s NOT REGEXP '\\\\s')",
+        "CHECK (round(x) >= 1)",
+        "CHECK (j->'$.a' = 'x')",
+        "c INT AS (x * 3)",
+        "c TEXT AS (n / 2)",
+        "c TEXT AS (lpad(s, 5, ''))",
+        "c TEXT AS (concat(s, d))",
+        "c DOUBLE AS (power(x, 0.5))",
+        "c TEXT DEFAULT (database())"
+      })
+  void rejectsWhatDiffersFromAQuery(String element) {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run("CREATE TABLE t (" + COLUMNS + ")");
+      for (String statement :
+          List.of("CREATE TABLE u (" + COLUMNS + ", %s)", "ALTER TABLE t ADD %s")) {
+        assertThat(sql.fails(SqlError.UNSUPPORTED, statement.formatted(element)))
+            .contains("with MySQL's meaning");
+      }
+    }
+  }
+
+  @Test
+  void showsTheDeclaredTextAfterItsColumnHasChanged() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run(
+          "CREATE TABLE t (a INT, CHECK (a NOT IN (1, -2) OR a IS NULL))",
+          "ALTER TABLE t CHANGE a b BIGINT");
+      assertThat(sql.rows("SHOW CREATE TABLE t").get(0))
+          .contains("CHECK (((`b` not in (1,-(2))) or (`b` is null)))");
+      sql.fails(SqlError.CHECK_VIOLATED, "INSERT INTO t VALUES (1)");
+    }
+  }
+
+  @Test
+  void roundsTheDefaultOfAnIntegerColumn() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run("CREATE TABLE t (id INT, n INT DEFAULT (7 / 2))", "INSERT INTO t (id) VALUES (1)");
+      assertThat(sql.rows("SELECT n FROM t")).containsExactly("4");
+    }
+  }
+
+  @Test
+  void altersAndCopiesATableThatWasDefinedInSparksDialect() {
+    try (TestSession sql = SqlFixture.session();
+        TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      spark.run("CREATE TABLE t (x DOUBLE, r DOUBLE GENERATED ALWAYS AS (round(x)))");
+      sql.run(
+          "ALTER TABLE t RENAME COLUMN x TO y",
+          "CREATE TABLE u LIKE t",
+          "INSERT INTO u (y) VALUES (2.5)");
+      assertThat(sql.rows("SELECT r FROM u")).containsExactly("3.0");
+    }
+  }
+}
