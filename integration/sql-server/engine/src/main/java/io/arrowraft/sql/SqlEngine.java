@@ -8,7 +8,7 @@ import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.spark.cluster.connection.SharedClients;
 import io.arrowraft.spark.options.ClusterLocation;
-import io.arrowraft.sql.bind.MysqlPlanner;
+import io.arrowraft.sql.bind.MySqlPlanner;
 import io.arrowraft.sql.catalog.metadata.ShowCommands;
 import io.arrowraft.sql.command.account.SqlAccounts;
 import io.arrowraft.sql.command.control.PlannedStatements;
@@ -49,7 +49,7 @@ public final class SqlEngine implements AutoCloseable {
   private SqlEngine(EngineContext context) {
     this.context = context;
     this.accounts = new SqlAccounts(context);
-    SqlPlanner planner = new SqlPlanner(context, new MysqlPlanner(), new SparkPlanner());
+    SqlPlanner planner = new SqlPlanner(context, new MySqlPlanner(), new SparkPlanner());
     QueryRouter queries = new QueryRouter(context, new LocalExecutor(context));
     this.planned = new PlannedStatements(planner, queries, new WriteExecutor(queries));
     this.ddl = new DdlCommands(planner, queries);

@@ -73,10 +73,10 @@ public final class SqlSession implements AutoCloseable {
     }
     text.requireArguments(arguments.size());
     if (!PLANNED.contains(text.token(0).keyword())) {
-      Optional<StatementResult> ofMysql =
-          text.dialect() == Dialect.MYSQL ? executeMysqlOnly(text) : Optional.empty();
-      if (ofMysql.isPresent()) {
-        return ofMysql.get();
+      Optional<StatementResult> ofMySql =
+          text.dialect() == Dialect.MYSQL ? executeMySqlOnly(text) : Optional.empty();
+      if (ofMySql.isPresent()) {
+        return ofMySql.get();
       }
       Optional<ExplainAnalyze> analysis = parse(() -> commands.parseAnalysis(text, arguments));
       if (analysis.isPresent()) {
@@ -114,7 +114,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /** Runs a statement that depends on the named statements or on the client's files. */
-  private Optional<StatementResult> executeMysqlOnly(SqlText text) {
+  private Optional<StatementResult> executeMySqlOnly(SqlText text) {
     if (text.token(0).is("EXECUTE")) {
       NamedStatements.Execution execution = parse(() -> named.resolve(text));
       return Optional.of(execute(execution.text(), execution.arguments(), execution.database()));

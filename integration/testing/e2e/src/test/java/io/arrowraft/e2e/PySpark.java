@@ -133,7 +133,7 @@ final class PySpark {
 
   /** Runs each notebook from top to bottom. */
   void runNotebooks(LocalCluster cluster) throws IOException, InterruptedException {
-    ReferenceServer mysql = ReferenceServer.newMysql();
+    ReferenceServer mysql = ReferenceServer.newMySql();
     try {
       runNotebooks(cluster, mysql.port());
     } finally {

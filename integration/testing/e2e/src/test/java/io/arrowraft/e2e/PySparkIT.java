@@ -44,7 +44,7 @@ class PySparkIT {
 
   @Test
   @Tag("nightly")
-  void tablesFromMysqlBehaveLikeTheirParquetCopy() {
+  void tablesFromMySqlBehaveLikeTheirParquetCopy() {
     spark.passNightlyTests("test_everyday.py", cluster, Map.of());
   }
 
@@ -57,9 +57,9 @@ class PySparkIT {
 
   @Test
   @Tag("nightly")
-  void columnsHaveTypesAndValuesOfJdbcSourceOnMysql() throws Exception {
+  void columnsHaveTypesAndValuesOfJdbcSourceOnMySql() throws Exception {
     Path driver = Path.of(Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    ReferenceServer mysql = ReferenceServer.newMysql();
+    ReferenceServer mysql = ReferenceServer.newMySql();
     try {
       spark.passNightlyTests(
           "test_jdbc.py",

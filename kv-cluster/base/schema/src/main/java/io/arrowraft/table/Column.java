@@ -190,7 +190,7 @@ public record Column(
         mysqlType);
   }
 
-  public Column withMysqlType(Optional<MySqlType> type) {
+  public Column withMySqlType(Optional<MySqlType> type) {
     return new Column(
         id,
         name,

@@ -55,7 +55,7 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
               Collectors.toUnmodifiableMap(
                   name -> name,
                   name ->
-                      isOfMysql(name)
+                      isOfMySql(name)
                           ? DataType.STRING
                           : of(OptionalInt.empty(), false, Optional.of(name))));
 
@@ -104,11 +104,11 @@ public record TextType(OptionalInt length, boolean padded, Optional<String> coll
   /** Returns the collation of a type if it is one of MySQL's, which Spark does not see. */
   public static Optional<Collation> mysqlCollationOf(DataType type) {
     return type instanceof TextType text
-        ? text.collation.filter(TextType::isOfMysql).map(COLLATIONS::get)
+        ? text.collation.filter(TextType::isOfMySql).map(COLLATIONS::get)
         : Optional.empty();
   }
 
-  private static boolean isOfMysql(String collation) {
+  private static boolean isOfMySql(String collation) {
     return COLLATIONS.containsKey(collation) && !Collation.OF_SPARK.containsKey(collation);
   }
 

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.bind;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.table.TableSchema;
@@ -207,10 +207,10 @@ final class Block {
   static Attribute register(Expression function, List<Alias> results) {
     for (Alias known : results) {
       if (known.child().semanticEquals(function)) {
-        return MysqlFunctions.resultOf(known);
+        return MySqlFunctions.resultOf(known);
       }
     }
     results.add(PlanTrees.alias(function, Projection.nameOf(function)));
-    return MysqlFunctions.resultOf(results.get(results.size() - 1));
+    return MySqlFunctions.resultOf(results.get(results.size() - 1));
   }
 }

@@ -8,7 +8,7 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.assign.ColumnConversion;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.WritePlan.ColumnInput;
@@ -68,7 +68,7 @@ final class ColumnValues {
   ColumnInput add(TableSchema table, int column, Expression value) {
     ColumnConversion conversion = planning.conversion(table.columns().get(column));
     return new ColumnInput(
-        column, add(conversion.operand(MysqlFunctions.forStorage(value))), conversion);
+        column, add(conversion.operand(MySqlFunctions.forStorage(value))), conversion);
   }
 
   /** Creates an attribute for the values of a column. */

@@ -6,7 +6,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.correlation.FirstOccurrence;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.parser.Query;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,7 +163,7 @@ final class CommonTable {
     List<Expression> columns =
         list(rows.output()).stream()
             .<Expression>map(
-                column -> ExpressionBinder.sortOrder(MysqlFunctions.groupingKey(column), true))
+                column -> ExpressionBinder.sortOrder(MySqlFunctions.groupingKey(column), true))
             .toList();
     return new Filter(new FirstOccurrence(recursion.id, columns), rows);
   }
@@ -191,7 +191,7 @@ final class CommonTable {
             .map(
                 column ->
                     column.dataType() instanceof IntegralType
-                        ? MysqlFunctions.assign(column, DataTypes.LongType)
+                        ? MySqlFunctions.assign(column, DataTypes.LongType)
                         : column)
             .toList());
   }
@@ -202,7 +202,7 @@ final class CommonTable {
     return QueryBinder.converted(
         rows,
         IntStream.range(0, output.size())
-            .mapToObj(i -> MysqlFunctions.assign(output.get(i), columns.get(i).dataType()))
+            .mapToObj(i -> MySqlFunctions.assign(output.get(i), columns.get(i).dataType()))
             .toList());
   }
 }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.bind;
 
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.parser.Expr;
@@ -37,13 +37,13 @@ record DecimalArguments(Planning planning) {
     Expr left = call.arguments().get(0);
     Expr right = call.arguments().get(1);
     Expression result =
-        MysqlFunctions.call(
+        MySqlFunctions.call(
             call.name(),
             List.of(
                 converted(left, operands.get(0), operands.get(1)),
                 converted(right, operands.get(1), operands.get(0))));
     return call.name().equals(Expr.OPERATOR + "/") && hasArgument(left)
-        ? MysqlFunctions.withAllDigitsShown(result)
+        ? MySqlFunctions.withAllDigitsShown(result)
         : result;
   }
 

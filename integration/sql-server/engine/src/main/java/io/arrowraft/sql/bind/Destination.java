@@ -1,6 +1,6 @@
 package io.arrowraft.sql.bind;
 
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 
@@ -21,7 +21,7 @@ interface Destination {
       (position, value) ->
           WideDecimals.isWide(value)
               ? WideDecimals.asResult(value, /* withHiddenDigits= */ true)
-              : MysqlFunctions.precise(value);
+              : MySqlFunctions.precise(value);
 
   /** Converts an item of the select list. */
   Expression convert(int position, Expression value);

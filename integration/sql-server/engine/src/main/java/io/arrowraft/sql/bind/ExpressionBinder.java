@@ -6,7 +6,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.SessionCall;
@@ -102,7 +102,7 @@ final class ExpressionBinder {
     } else if (written instanceof Expr.Quantified quantified) {
       return queries.nested(() -> subqueries.test(quantified, row(quantified.left()), wanted));
     }
-    Expression truth = MysqlFunctions.operator("truth", value(written));
+    Expression truth = MySqlFunctions.operator("truth", value(written));
     if (wanted
         && block.clause == Block.Clause.WHERE
         && truth instanceof IsNull test
@@ -111,7 +111,7 @@ final class ExpressionBinder {
         && (column.dataType() instanceof DateType
             || column.dataType() instanceof TimestampNTZType)) {
       // MySQL finds the zero dates of a NOT NULL column in this way.
-      Expression zero = MysqlFunctions.operator("=", column, PlanTrees.literal(ZeroDates.TEXT));
+      Expression zero = MySqlFunctions.operator("=", column, PlanTrees.literal(ZeroDates.TEXT));
       return column.nullable() ? new Or(test, zero) : zero;
     }
     return wanted ? truth : new Not(truth);
@@ -150,7 +150,7 @@ final class ExpressionBinder {
   private Expression single(Expr written) {
     if (written instanceof Expr.Constant constant) {
       Literal literal = new Literal(constant.value().value(), constant.value().type());
-      return constant.digits() ? MysqlFunctions.asDigits(literal) : literal;
+      return constant.digits() ? MySqlFunctions.asDigits(literal) : literal;
     } else if (written instanceof Expr.Parameter parameter) {
       return planning.parameter(parameter.slot());
     } else if (written instanceof Expr.Variable variable) {
@@ -165,7 +165,7 @@ final class ExpressionBinder {
       return combine(
           junction.isAnd(),
           junction.operands().stream()
-              .map(each -> MysqlFunctions.operator("truth", value(each)))
+              .map(each -> MySqlFunctions.operator("truth", value(each)))
               .toList());
     } else if (written instanceof Expr.Exists exists) {
       return subqueries.exists(exists.query());
@@ -198,7 +198,7 @@ final class ExpressionBinder {
       Expression value = value(call.arguments().get(0));
       list(value.references().toSeq()).forEach(column -> block.anyValues.add(column.exprId()));
       return value;
-    } else if (MysqlFunctions.isAggregate(name)) {
+    } else if (MySqlFunctions.isAggregate(name)) {
       return aggregate(call);
     } else if (call.distinct()) {
       throw SqlError.SYNTAX.exception(
@@ -217,7 +217,7 @@ final class ExpressionBinder {
         rows.add(row(operand));
       }
       rows.forEach(row -> Subqueries.requireColumns(rows.get(0).size(), row.size()));
-      return MysqlFunctions.call(name, rows.stream().map(ExpressionBinder::asOperand).toList());
+      return MySqlFunctions.call(name, rows.stream().map(ExpressionBinder::asOperand).toList());
     }
     if (SessionCalls.isFunction(name, call.arguments().size(), planning.text())) {
       return SessionCalls.function(name, values(call.arguments()), planning);
@@ -230,7 +230,7 @@ final class ExpressionBinder {
     Expression result =
         DecimalArguments.isArithmetic(call)
             ? new DecimalArguments(planning).apply(call, arguments)
-            : MysqlFunctions.call(name, arguments);
+            : MySqlFunctions.call(name, arguments);
     if (arguments.stream().anyMatch(SessionCall::occursIn)) {
       SessionCalls.requireSingleEffects(name, arguments, result);
     }
@@ -251,9 +251,9 @@ final class ExpressionBinder {
     Expression operand = repeatable ? once.child() : new CommonExpressionRef(once);
     List<Expression> parts = new ArrayList<>(given.subList(1, given.size()));
     for (int i = 0; i + 1 < parts.size(); i += 2) {
-      parts.set(i, MysqlFunctions.operator("when", operand, parts.get(i)));
+      parts.set(i, MySqlFunctions.operator("when", operand, parts.get(i)));
     }
-    Expression choice = MysqlFunctions.call(Expr.OPERATOR + "case", parts);
+    Expression choice = MySqlFunctions.call(Expr.OPERATOR + "case", parts);
     return repeatable ? choice : new With(choice, seq(List.of(once)));
   }
 
@@ -295,7 +295,7 @@ final class ExpressionBinder {
     block.inAggregate = true;
     Expression whole = function(call);
     block.inAggregate = nested;
-    return MysqlFunctions.finish(whole, this::register);
+    return MySqlFunctions.finish(whole, this::register);
   }
 
   /** Returns the result of an aggregate, which is computed in the block that owns it. */
@@ -338,14 +338,14 @@ final class ExpressionBinder {
     List<Expression> arguments = values(call.arguments());
     List<SortOrder> keys =
         collectsInInputOrder(call, arguments) ? block.inputOrder : order(call.order());
-    Expression result = MysqlFunctions.aggregate(call.name(), arguments, call.distinct(), keys);
+    Expression result = MySqlFunctions.aggregate(call.name(), arguments, call.distinct(), keys);
     return call.name().equals(Expr.OPERATOR + "group_concat")
-        ? MysqlFunctions.operator("cut", result, planning.groupConcatLengthMax())
+        ? MySqlFunctions.operator("cut", result, planning.groupConcatLengthMax())
         : result;
   }
 
   private static boolean collectsInInputOrder(Expr.Call call, List<Expression> arguments) {
-    return MysqlFunctions.collectsValues(call.name())
+    return MySqlFunctions.collectsValues(call.name())
         && call.order().isEmpty()
         && call.over() == null
         && !call.distinct()
@@ -358,7 +358,7 @@ final class ExpressionBinder {
 
   /** NULL is the smallest value. */
   static SortOrder sortOrder(Expression value, boolean ascending) {
-    Expression key = MysqlFunctions.sortKey(value);
+    Expression key = MySqlFunctions.sortKey(value);
     if (!OrderUtils.isOrderable(key.dataType())) {
       throw SqlError.UNSUPPORTED.exception(
           "Rows cannot be sorted by a value of type %s.", key.dataType().sql());

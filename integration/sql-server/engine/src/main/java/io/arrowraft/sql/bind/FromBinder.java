@@ -4,7 +4,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.parser.From;
 import io.arrowraft.sql.parser.Query;
@@ -193,7 +193,7 @@ final class FromBinder {
             : common.stream()
                 .map(
                     name ->
-                        MysqlFunctions.operator(
+                        MySqlFunctions.operator(
                             "=",
                             using(left.columns(), name).read(),
                             using(right.columns(), name).read()))

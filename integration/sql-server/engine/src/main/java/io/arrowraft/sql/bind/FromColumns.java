@@ -2,7 +2,7 @@ package io.arrowraft.sql.bind;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -35,7 +35,7 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
       Attribute declared) {
     /** Returns the expression that a reference to the column stands for. */
     Expression read() {
-      return MysqlFunctions.shown(value, declared);
+      return MySqlFunctions.shown(value, declared);
     }
 
     /** Returns whether a possibly empty qualifier refers to this column's table. */

@@ -6,7 +6,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
@@ -137,7 +137,7 @@ final class GroupedRows {
       groups.add(value);
       return output(value);
     }
-    groups.add(MysqlFunctions.groupingKey(value));
+    groups.add(MySqlFunctions.groupingKey(value));
     return anyValue(value);
   }
 
@@ -162,7 +162,7 @@ final class GroupedRows {
                 && (value.dataType() instanceof DecimalType
                     || value.dataType() instanceof BinaryType)
                 && !value.foldable()
-            ? indexOf(value, keys.stream().map(MysqlFunctions::allDigits).toList())
+            ? indexOf(value, keys.stream().map(MySqlFunctions::allDigits).toList())
             : -1;
     if (key >= 0) {
       return keyOutputs.get(key);

@@ -5,7 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.ParameterSlot;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.optimize.WritePlan;
@@ -130,7 +130,7 @@ final class InsertBinder {
     return value.dataType() instanceof DecimalType
             && position < target.columns().size()
             && DeclaredType.of(table.columns().get(target.columns().get(position))).isNumber()
-        ? MysqlFunctions.operator("unrounded", value)
+        ? MySqlFunctions.operator("unrounded", value)
         : value;
   }
 

@@ -3,7 +3,7 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -100,7 +100,7 @@ final class Projection {
     }
     return rows instanceof Project
         ? rows.mapExpressions(
-            item -> item instanceof Alias ? item.mapChildren(MysqlFunctions::allDigits) : item)
+            item -> item instanceof Alias ? item.mapChildren(MySqlFunctions::allDigits) : item)
         : rows;
   }
 

@@ -4,7 +4,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.QueryPlan;
@@ -254,7 +254,7 @@ final class QueryBinder {
         IntStream.range(0, outputs.get(0).size())
             .mapToObj(
                 column ->
-                    MysqlFunctions.unify(
+                    MySqlFunctions.unify(
                         outputs.stream().<Expression>map(output -> output.get(column)).toList()))
             .toList();
     return IntStream.range(0, operands.size())

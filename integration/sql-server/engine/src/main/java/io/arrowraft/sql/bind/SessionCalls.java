@@ -2,10 +2,10 @@ package io.arrowraft.sql.bind;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.NumericVariables;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
-import io.arrowraft.sql.expression.runtime.MysqlNumbers;
+import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.sql.expression.runtime.WideNumbers;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
@@ -74,7 +74,7 @@ final class SessionCalls {
           name,
           DataTypes.LongType,
           SessionCalls::setInsertId,
-          List.of(MysqlFunctions.assign(given.get(0), DataTypes.LongType)));
+          List.of(MySqlFunctions.assign(given.get(0), DataTypes.LongType)));
     } else if (planning.text().needsTransaction() && !name.startsWith("is_")) {
       // Such a statement computes its rows again after a conflict.
       throw SqlError.UNSUPPORTED.exception(
@@ -85,7 +85,7 @@ final class SessionCalls {
     given.forEach(
         each ->
             arguments.add(
-                MysqlFunctions.assign(
+                MySqlFunctions.assign(
                     each, arguments.isEmpty() ? DataTypes.StringType : DataTypes.DoubleType)));
     return new SessionCall(
         name,
@@ -118,8 +118,8 @@ final class SessionCalls {
   }
 
   static Expression assignment(String variable, Expression given) {
-    Expression value = MysqlFunctions.forVariable(given);
-    Expression digits = MysqlFunctions.allDigits(value);
+    Expression value = MySqlFunctions.forVariable(given);
+    Expression digits = MySqlFunctions.allDigits(value);
     DataType type = digits.dataType();
     boolean wide = WideDecimals.isWide(value);
     SessionCall.Body assign =
@@ -131,7 +131,7 @@ final class SessionCalls {
           context.effects().assign(variable, assigned);
           return values[0];
         };
-    return MysqlFunctions.shown(
+    return MySqlFunctions.shown(
         new SessionCall(variable + " := ", type, assign, List.of(digits)), value);
   }
 
@@ -190,7 +190,7 @@ final class SessionCalls {
     if (value instanceof Decimal number) {
       text = UTF8String.fromString(number.toJavaBigDecimal().toPlainString());
     } else if (value instanceof Double || value instanceof Float) {
-      text = MysqlNumbers.doubleText(((Number) value).doubleValue());
+      text = MySqlNumbers.doubleText(((Number) value).doubleValue());
     } else {
       Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
       text =

@@ -8,7 +8,7 @@ import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.correlation.OuterValue;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.sql.parser.Query;
@@ -90,7 +90,7 @@ final class Subqueries {
     LogicalPlan plan = bind(query);
     List<Expression> columns = new ArrayList<>(list(plan.output()));
     if (columns.size() == 1) {
-      return List.of(MysqlFunctions.shown(scalar(Projection.unrounded(plan)), columns.get(0)));
+      return List.of(MySqlFunctions.shown(scalar(Projection.unrounded(plan)), columns.get(0)));
     }
     Expression struct = scalar(select(ExpressionBinder.asOperand(columns), plan));
     return IntStream.range(0, columns.size())
@@ -145,7 +145,7 @@ final class Subqueries {
   private Expression decides(Expr.Quantified quantified, List<Expression> left, LogicalPlan rows) {
     requireColumns(left.size(), rows.output().size());
     Expression comparison =
-        MysqlFunctions.operator(
+        MySqlFunctions.operator(
             quantified.comparison(),
             ExpressionBinder.asOperand(left.stream().map(block::export).toList()),
             ExpressionBinder.asOperand(new ArrayList<>(list(rows.output()))));

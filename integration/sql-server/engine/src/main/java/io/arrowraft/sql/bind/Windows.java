@@ -5,7 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.parser.Expr;
 import java.util.ArrayList;
@@ -49,8 +49,8 @@ record Windows(ExpressionBinder binder, Block block) {
     Expr.Window window = expand(call.over(), 0);
     List<SortOrder> order = binder.order(window.order());
     List<Expression> partition =
-        binder.values(window.partition()).stream().map(MysqlFunctions::groupingKey).toList();
-    return MysqlFunctions.finish(
+        binder.values(window.partition()).stream().map(MySqlFunctions::groupingKey).toList();
+    return MySqlFunctions.finish(
         binder.function(call), function -> register(call, function, window, partition, order));
   }
 
@@ -75,7 +75,7 @@ record Windows(ExpressionBinder binder, Block block) {
             : frame(window.frame(), !window.order().isEmpty());
     requireExactDistances(frame, order);
     Expression whole =
-        MysqlFunctions.resolve(
+        MySqlFunctions.resolve(
             call.name(),
             new WindowExpression(
                 function, new WindowSpecDefinition(seq(partition), seq(order), frame)));

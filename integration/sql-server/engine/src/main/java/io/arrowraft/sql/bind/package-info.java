@@ -6,7 +6,7 @@
  * <p>Reading order:
  *
  * <ol>
- *   <li>{@link io.arrowraft.sql.bind.MysqlPlanner} parses a statement and passes it to {@code
+ *   <li>{@link io.arrowraft.sql.bind.MySqlPlanner} parses a statement and passes it to {@code
  *       QueryBinder}, {@code InsertBinder} or {@code ChangeBinder}.
  *   <li>{@code SelectBinder} binds the clauses of one query block, with {@code FromBinder}, {@code
  *       GroupedRows} and {@code Windows}.
@@ -25,6 +25,6 @@
  *       its result.
  * </ol>
  *
- * <p>{@code MysqlPlanner} is thread-safe. All other objects belong to one statement.
+ * <p>{@code MySqlPlanner} is thread-safe. All other objects belong to one statement.
  */
 package io.arrowraft.sql.bind;

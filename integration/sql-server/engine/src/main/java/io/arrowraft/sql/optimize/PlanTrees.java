@@ -4,7 +4,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -105,7 +105,7 @@ public final class PlanTrees {
         name,
         NamedExpression.newExprId(),
         seq(List.of()),
-        MysqlFunctions.metadata(value),
+        MySqlFunctions.metadata(value),
         seq(List.of()));
   }
 

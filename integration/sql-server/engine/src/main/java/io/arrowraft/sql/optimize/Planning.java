@@ -12,7 +12,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.assign.ColumnConversion;
 import io.arrowraft.sql.expression.collation.CollationRule;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.parser.text.Dialect;
@@ -125,7 +125,7 @@ public final class Planning {
     Expression value = parameters.slot(slot);
     return parameters
         .collation(slot)
-        .map(name -> MysqlCollations.collateVariable(value, name))
+        .map(name -> MySqlCollations.collateVariable(value, name))
         .orElse(value);
   }
 
@@ -291,10 +291,10 @@ public final class Planning {
 
   private LogicalPlan collate(LogicalPlan analyzed, List<Expression> expressions) {
     boolean mysql = text.dialect() == Dialect.MYSQL;
-    String ofConstants = mysql ? context.session().collation() : MysqlCollations.BINARY;
-    boolean explicit = expressions.stream().anyMatch(MysqlCollations::isCollate);
+    String ofConstants = mysql ? context.session().collation() : MySqlCollations.BINARY;
+    boolean explicit = expressions.stream().anyMatch(MySqlCollations::isCollate);
     boolean collates =
-        !ofConstants.equals(MysqlCollations.BINARY)
+        !ofConstants.equals(MySqlCollations.BINARY)
             || (mysql && relations.readsSystemTables())
             || explicit
             || relations.tables().stream()

@@ -253,7 +253,7 @@ final class QueryAnalysis {
   /** Analyzes a view with its own namespace and settings, and the privileges of the invoker. */
   private LogicalPlan view(TableName name, ViewDefinition view) {
     requireViewDepth(name, viewDepth);
-    if (ViewText.isMysqlOnly(view)) {
+    if (ViewText.isMySqlOnly(view)) {
       throw SqlError.UNSUPPORTED.exception(
           "View %s has no equivalent in Spark SQL. Read it after SET arrowraft_dialect = 'mysql'.",
           name);

@@ -4,7 +4,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.TableSchema;
@@ -42,7 +42,7 @@ final class ResultColumns {
         column.nullable(),
         source(plan, column),
         column.dataType() instanceof DecimalType
-            && MysqlFunctions.isUnsigned(PlanTrees.definition(plan, column)),
+            && MySqlFunctions.isUnsigned(PlanTrees.definition(plan, column)),
         DeclaredType.of(column)
             .map(type -> type.isWideDecimal() ? type.scale() : type.timePrecision())
             .orElse(0),

@@ -5,7 +5,7 @@ import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.Token.Kind;
 import io.arrowraft.sql.parser.text.TokenCursor;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -335,9 +335,9 @@ final class CallParser {
     in.expect(")");
     boolean wide = precision > DecimalType.MAX_PRECISION();
     if (precision < 1
-        || precision > MysqlDecimals.PRECISION_MAX
+        || precision > MySqlDecimals.PRECISION_MAX
         || scale < 0
-        || scale > (wide ? MysqlDecimals.SCALE_MAX : precision)) {
+        || scale > (wide ? MySqlDecimals.SCALE_MAX : precision)) {
       throw SqlError.UNSUPPORTED.exception(
           "DECIMAL(%d, %d) is not supported. Use 1 to 65 digits, of which at most 30 are fractional.",
           precision, scale);

@@ -309,7 +309,7 @@ public final class ClientSession implements SessionState {
   /** Returns the error to report for a failure, in the terms of the session's dialect. */
   public SqlException translate(Throwable failure) {
     SqlException error = SqlErrors.translate(failure);
-    return dialect() == Dialect.MYSQL ? SqlErrors.inMysqlTerms(error) : error;
+    return dialect() == Dialect.MYSQL ? SqlErrors.inMySqlTerms(error) : error;
   }
 
   public void recordError(SqlException failure) {

@@ -47,7 +47,7 @@ public final class SqlErrors {
    * Returns an error of Catalyst with MySQL's number and without Spark's terms. Others are
    * unchanged.
    */
-  public static SqlException inMysqlTerms(SqlException error) {
+  public static SqlException inMySqlTerms(SqlException error) {
     String condition = null;
     Throwable cause = error.getCause();
     for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -42,7 +42,7 @@ record VariableType(Function<String, Object> parser, long min, long max) {
       case "text" -> of(VariableType::text);
       case "charset" -> of(VariableType::characterSet);
       case "collation" ->
-          of(text -> MysqlCollations.nameOf(MysqlCollations.named(String.valueOf(text))));
+          of(text -> MySqlCollations.nameOf(MySqlCollations.named(String.valueOf(text))));
       case "modes" -> of(SqlMode::normalize);
       case "zone" -> of(VariableType::zone);
       case "isolation" -> of(VariableType::isolation);

@@ -3,7 +3,7 @@ package io.arrowraft.sql.optimize;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.SqlEngine;
-import io.arrowraft.sql.bind.MysqlPlanner;
+import io.arrowraft.sql.bind.MySqlPlanner;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.dml.SparkPlanner;
 import io.arrowraft.sql.parser.text.Dialect;
@@ -191,7 +191,7 @@ class PlanCacheTest {
     SqlPlanner planner =
         new SqlPlanner(
             new EngineContext(shared.settings(), null, null, meters),
-            new MysqlPlanner(),
+            new MySqlPlanner(),
             new SparkPlanner());
     session.inStatement(
         context -> {

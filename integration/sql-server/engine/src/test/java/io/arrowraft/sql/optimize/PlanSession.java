@@ -1,6 +1,6 @@
 package io.arrowraft.sql.optimize;
 
-import io.arrowraft.sql.bind.MysqlPlanner;
+import io.arrowraft.sql.bind.MySqlPlanner;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.optimize.dml.SparkPlanner;
 import io.arrowraft.sql.parser.text.Dialect;
@@ -22,7 +22,7 @@ import org.assertj.core.api.SoftAssertions;
 /** A session whose statements can also be planned without running them. */
 record PlanSession(TestSession sql) implements AutoCloseable {
   private static final SqlPlanner PLANNER =
-      new SqlPlanner(SqlFixture.engine().context(), new MysqlPlanner(), new SparkPlanner());
+      new SqlPlanner(SqlFixture.engine().context(), new MySqlPlanner(), new SparkPlanner());
 
   static PlanSession open(String... statements) {
     TestSession session = SqlFixture.session();

@@ -38,7 +38,7 @@ class QuerySyntaxTest {
   }
 
   @Test
-  void acceptsMysqlClauses() {
+  void acceptsMySqlClauses() {
     mysql.check(
         """
         SELECT id FROM t ORDER BY id LIMIT 1, 1 ==> 2
@@ -122,7 +122,7 @@ class QuerySyntaxTest {
   }
 
   @Test
-  void labelsColumnsAsMysqlDoes() {
+  void labelsColumnsAsMySqlDoes() {
     QueryPlan plan =
         mysql.plan(
             "SELECT SQL_CACHE 1  +id, 'x', t.ID, name AS 'a b', CONVERT(g, CHAR), (SELECT 1 FROM DUAL),"

@@ -172,7 +172,7 @@ public final class ReferenceServer {
   }
 
   /** Starts a MySQL server with a binlog, which no other test uses. */
-  public static ReferenceServer newMysql(String... options)
+  public static ReferenceServer newMySql(String... options)
       throws IOException, InterruptedException {
     String server = mysqlProgram("mysqld");
     return new ReferenceServer(

@@ -1,8 +1,8 @@
 /**
  * Serves the MySQL client/server protocol on the sessions of an {@link io.arrowraft.sql.SqlEngine}.
  *
- * <p>Reading order: {@link io.arrowraft.sql.mysql.MysqlServer} accepts connections, {@code
- * MysqlConnection} is the life cycle of one, {@code ConnectionCommands} runs its commands, {@code
+ * <p>Reading order: {@link io.arrowraft.sql.mysql.MySqlServer} accepts connections, {@code
+ * MySqlConnection} is the life cycle of one, {@code ConnectionCommands} runs its commands, {@code
  * Handshake} and {@code Sha2Authentication} precede them, {@code Responses} writes their results,
  * and {@code PreparedStatements} handles the binary protocol. The package {@code wire} has the
  * sockets and packets, {@code value} the types, and {@code binlog} the replication protocol.

@@ -21,12 +21,12 @@ class ApplicationsIT {
       Path.of(System.getProperty("arrowraft.home"), "integration/sql-server/mysql/src/test");
   private static final String PASSWORD = "secret";
 
-  private final MysqlFixture server = MysqlFixture.shared();
+  private final MySqlFixture server = MySqlFixture.shared();
   private final String namespace = SqlFixture.newNamespace();
   private final Map<String, String> environment =
       Map.of(
           "MYSQL_HOST",
-          MysqlFixture.HOST,
+          MySqlFixture.HOST,
           "MYSQL_PORT",
           String.valueOf(server.port()),
           "MYSQL_USER",
@@ -59,12 +59,12 @@ class ApplicationsIT {
   @Tag("nightly")
   void sqlAlchemyDialectSuitePassesWithItsListedExclusions() throws Exception {
     try (Connection root = server.connectTo(namespace)) {
-      MysqlFixture.run(root, "CREATE DATABASE test_schema");
+      MySqlFixture.run(root, "CREATE DATABASE test_schema");
     }
     pytest(
         "sqlalchemy_suite",
         "--dburi=mysql+pymysql://root@%s:%d/%s"
-            .formatted(MysqlFixture.HOST, server.port(), namespace));
+            .formatted(MySqlFixture.HOST, server.port(), namespace));
   }
 
   @Test

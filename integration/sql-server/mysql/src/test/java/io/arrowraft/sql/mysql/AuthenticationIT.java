@@ -28,15 +28,15 @@ class AuthenticationIT {
   private static final String FETCH_KEY = "allowPublicKeyRetrieval=true";
   private static final String PASSWORD = "a password longer than the nonce: päß€";
 
-  private final MysqlFixture server = MysqlFixture.shared();
+  private final MySqlFixture server = MySqlFixture.shared();
   private final String namespace = SqlFixture.newNamespace();
 
-  private Connection connect(MysqlFixture to, String user, String password, String... options)
+  private Connection connect(MySqlFixture to, String user, String password, String... options)
       throws SQLException {
     return DriverManager.getConnection(to.url(namespace, options), user, password);
   }
 
-  private SQLException rejection(MysqlFixture to, String user, String password, String... options) {
+  private SQLException rejection(MySqlFixture to, String user, String password, String... options) {
     return assertThrows(SQLException.class, () -> connect(to, user, password, options).close());
   }
 
@@ -46,7 +46,7 @@ class AuthenticationIT {
     assertThat(rejection(server, user, PASSWORD, PLAIN).getMessage()).contains("Public Key");
     connect(server, user, PASSWORD, PLAIN, FETCH_KEY).close();
     try (Connection cached = connect(server, user, PASSWORD, PLAIN)) {
-      MysqlFixture.run(cached, "SET PASSWORD = 'second'");
+      MySqlFixture.run(cached, "SET PASSWORD = 'second'");
     }
     assertThat(rejection(server, user, PASSWORD, PLAIN, FETCH_KEY).getErrorCode()).isEqualTo(1045);
     connect(server, user, "second", PLAIN, FETCH_KEY).close();
@@ -92,11 +92,11 @@ class AuthenticationIT {
     String user = server.newUser(namespace, "secret");
     try (Connection connection = server.connectTo(namespace, PLAIN, FETCH_KEY)) {
       JdbcConnection driver = (JdbcConnection) connection;
-      MysqlFixture.run(connection, "SET @kept = 1");
+      MySqlFixture.run(connection, "SET @kept = 1");
       driver.changeUser(user, "secret");
-      assertThat(MysqlFixture.rows(connection, "SELECT @kept, CONNECTION_ID()"))
+      assertThat(MySqlFixture.rows(connection, "SELECT @kept, CONNECTION_ID()"))
           .containsExactly("null|" + driver.getId());
-      assertThat(MysqlFixture.rows(connection, "SHOW GRANTS").get(0)).contains(user);
+      assertThat(MySqlFixture.rows(connection, "SHOW GRANTS").get(0)).contains(user);
       assertThat(
               assertThrows(SQLException.class, () -> driver.changeUser(user, "x")).getErrorCode())
           .isEqualTo(1045);
@@ -107,8 +107,8 @@ class AuthenticationIT {
   @Test
   void requiresTlsIfConfigured(@TempDir Path directory) throws Exception {
     LocalCertificates certificates = LocalCertificates.in(directory);
-    try (MysqlFixture secure =
-        MysqlFixture.start(
+    try (MySqlFixture secure =
+        MySqlFixture.start(
             settings ->
                 settings
                     .with(
@@ -125,7 +125,7 @@ class AuthenticationIT {
           .isEqualTo(3159);
       assertThat(rejection(secure, user, "wrong", verified).getErrorCode()).isEqualTo(1045);
       try (Connection connection = connect(secure, user, PASSWORD, verified)) {
-        assertThat(MysqlFixture.rows(connection, "SELECT repeat('ab', 100000)"))
+        assertThat(MySqlFixture.rows(connection, "SELECT repeat('ab', 100000)"))
             .containsExactly("ab".repeat(100_000));
       }
       secure.assertNothingIsLeaked();
@@ -147,10 +147,10 @@ class AuthenticationIT {
 
   @Test
   void doesNotStartWithUnsafeOrIncompleteSettings() {
-    assertThatThrownBy(() -> MysqlFixture.start(all -> all.with(SqlSettings.HOST, "0.0.0.0")))
+    assertThatThrownBy(() -> MySqlFixture.start(all -> all.with(SqlSettings.HOST, "0.0.0.0")))
         .hasMessageContainingAll("'root' has no password", "ALTER USER", "root-password-file");
     assertThatThrownBy(
-            () -> MysqlFixture.start(all -> all.with(SqlSettings.REQUIRE_SECURE_TRANSPORT, true)))
+            () -> MySqlFixture.start(all -> all.with(SqlSettings.REQUIRE_SECURE_TRANSPORT, true)))
         .hasMessageContaining("tls.cert-path");
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CommandLineClientsIT {
   private static final String PASSWORD = "secret";
 
-  private final MysqlFixture server = MysqlFixture.shared();
+  private final MySqlFixture server = MySqlFixture.shared();
   private final String namespace = SqlFixture.newNamespace();
   private final String user = server.newUser(namespace, PASSWORD);
 
@@ -23,7 +23,7 @@ class CommandLineClientsIT {
     List<String> arguments =
         List.of(
             "--no-defaults",
-            "--host=" + MysqlFixture.HOST,
+            "--host=" + MySqlFixture.HOST,
             "--port=" + server.port(),
             "--user=" + user,
             "--password=" + password,
@@ -70,7 +70,7 @@ class CommandLineClientsIT {
   void odbcDriverEditsRowsAndDescribesTables() throws Exception {
     String connection =
         "Driver=libmaodbc.so;Server=%s;Port=%d;User=%s;Password=%s;Database=%s"
-            .formatted(MysqlFixture.HOST, server.port(), user, PASSWORD, namespace);
+            .formatted(MySqlFixture.HOST, server.port(), user, PASSWORD, namespace);
     String script =
         """
         CREATE TABLE t (id INT PRIMARY KEY, name VARCHAR(10), price DECIMAL(5, 2))
@@ -96,9 +96,9 @@ class CommandLineClientsIT {
           .containsPattern("transactions: +20 ");
     }
     try (Connection connection = server.connectTo(namespace)) {
-      assertThat(MysqlFixture.rows(connection, "SELECT id FROM sbtest1")).hasSize(500);
+      assertThat(MySqlFixture.rows(connection, "SELECT id FROM sbtest1")).hasSize(500);
       sysbench("cleanup");
-      assertThat(MysqlFixture.rows(connection, "SHOW TABLES")).isEmpty();
+      assertThat(MySqlFixture.rows(connection, "SHOW TABLES")).isEmpty();
     }
   }
 
@@ -108,7 +108,7 @@ class CommandLineClientsIT {
             List.of(
                 "oltp_read_write",
                 "--db-driver=mysql",
-                "--mysql-host=" + MysqlFixture.HOST,
+                "--mysql-host=" + MySqlFixture.HOST,
                 "--mysql-port=" + server.port(),
                 "--mysql-user=" + user,
                 "--mysql-password=" + PASSWORD,

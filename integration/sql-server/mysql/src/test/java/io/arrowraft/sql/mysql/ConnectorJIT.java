@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -40,7 +40,7 @@ class ConnectorJIT {
       "useServerPrepStmts=true&emulateUnsupportedPstmts=false";
   private static final String TEXT = "useServerPrepStmts=false";
 
-  private final MysqlFixture server = MysqlFixture.shared();
+  private final MySqlFixture server = MySqlFixture.shared();
 
   private static byte[] allBytes() {
     byte[] bytes = new byte[256];
@@ -325,7 +325,7 @@ class ConnectorJIT {
           .isInstanceOf(SQLException.class);
       assertThat(statement.executeUpdate(load + "@cents / 100 * id")).isEqualTo(4_993);
       assertThat(
-              MysqlFixture.rows(
+              MySqlFixture.rows(
                   connection,
                   "SELECT concat_ws('|', id, name, price) FROM t WHERE id < 10 ORDER BY id"))
           .containsExactly("1|a,\"b\"|1.50", "2", "3|é\t");
@@ -339,7 +339,7 @@ class ConnectorJIT {
       statement.execute(
           "CREATE TABLE cut (id INT, n INT DEFAULT 7, s CHAR(1) NOT NULL DEFAULT 'x', v INT)");
       statement.execute("LOAD DATA LOCAL INFILE '" + file + "' INTO TABLE cut");
-      assertThat(MysqlFixture.rows(connection, "SELECT concat_ws('|', id, n, s, v) FROM cut"))
+      assertThat(MySqlFixture.rows(connection, "SELECT concat_ws('|', id, n, s, v) FROM cut"))
           .containsExactly("1|0|");
     }
     try (Connection connection = server.connect();

@@ -110,7 +110,7 @@ class HibernateIT {
     return new Configuration()
         .addAnnotatedClass(Customer.class)
         .addAnnotatedClass(Purchase.class)
-        .setProperty("hibernate.connection.url", MysqlFixture.shared().url(NAMESPACE))
+        .setProperty("hibernate.connection.url", MySqlFixture.shared().url(NAMESPACE))
         .setProperty("hibernate.connection.username", "root")
         .setProperty("hibernate.hbm2ddl.auto", schemaAction)
         .setProperty("hibernate.hbm2ddl.halt_on_error", "true")

@@ -97,7 +97,7 @@ class ProtocolFuzzIT {
 
   private static void fuzzServer(long firstSeed, int runs) throws Exception {
     String namespace = SqlFixture.newNamespace();
-    try (MysqlFixture server = MysqlFixture.start(settings -> settings)) {
+    try (MySqlFixture server = MySqlFixture.start(settings -> settings)) {
       try (RawClient client = RawClient.root(server.port(), namespace)) {
         client.query("CREATE TABLE t (id INT PRIMARY KEY, n INT)");
         client.query("INSERT INTO t VALUES (1, 1), (2, 2)");
@@ -121,7 +121,7 @@ class ProtocolFuzzIT {
   }
 
   private static void fuzzHandshake(
-      PacketGenerator generator, MysqlFixture server, String namespace) throws IOException {
+      PacketGenerator generator, MySqlFixture server, String namespace) throws IOException {
     PacketWriter input = RawClient.packet();
     input.bytes(generator.frame(1, generator.corrupt(generator.login(namespace))));
     for (int sequence = 3; sequence <= 7; sequence += 2) {
@@ -133,7 +133,7 @@ class ProtocolFuzzIT {
     }
   }
 
-  private static void fuzzCommands(PacketGenerator generator, MysqlFixture server, String namespace)
+  private static void fuzzCommands(PacketGenerator generator, MySqlFixture server, String namespace)
       throws IOException {
     PacketWriter input = RawClient.packet();
     for (int i = 0; i < COMMANDS_PER_CONNECTION; i++) {

@@ -42,13 +42,13 @@ class ProtocolIT {
   private static final int STRING_TYPE = 254;
   private static final String LOCK = "SELECT id FROM t WHERE id = 1 FOR UPDATE";
 
-  private static MysqlFixture server;
+  private static MySqlFixture server;
   private static String namespace;
 
   @BeforeAll
   static void start() throws IOException {
     server =
-        MysqlFixture.start(
+        MySqlFixture.start(
             settings ->
                 settings
                     .with(SqlSettings.MAX_ALLOWED_PACKET, 100_000L)
@@ -285,7 +285,7 @@ class ProtocolIT {
           waiter.send(command(ConnectionCommands.QUIT));
         }
       }
-      MysqlFixture.await("the waiter has ended", () -> server.server().connectionCount() == 1);
+      MySqlFixture.await("the waiter has ended", () -> server.server().connectionCount() == 1);
       assertThat(holder.query("SELECT n FROM t WHERE id = 2 FOR UPDATE"))
           .containsExactly("1", "EOF 3");
     }
@@ -293,7 +293,7 @@ class ProtocolIT {
 
   private static void awaitLockWait() throws Exception {
     try (TestSession root = SqlFixture.session(server.engine(), Dialect.MYSQL, namespace)) {
-      MysqlFixture.await(
+      MySqlFixture.await(
           "the statement runs", () -> root.rows("SHOW FULL PROCESSLIST").toString().contains(LOCK));
     }
   }
@@ -317,8 +317,8 @@ class ProtocolIT {
 
   @Test
   void closesIdleStalledAndUnauthenticatedConnections() throws Exception {
-    try (MysqlFixture strict =
-            MysqlFixture.start(
+    try (MySqlFixture strict =
+            MySqlFixture.start(
                 settings ->
                     settings
                         .with(SqlSettings.HANDSHAKE_TIMEOUT, Duration.ofSeconds(2))
@@ -336,7 +336,7 @@ class ProtocolIT {
   @Test
   void idleSocketsLockOutNeitherSessionsNorTheAdministrator() throws Exception {
     List<AutoCloseable> opened = new ArrayList<>();
-    try (MysqlFixture strict = MysqlFixture.start(all -> all.with(SqlSettings.SESSIONS_MAX, 2))) {
+    try (MySqlFixture strict = MySqlFixture.start(all -> all.with(SqlSettings.SESSIONS_MAX, 2))) {
       String user = strict.newUser(namespace, "secret");
       String url = strict.url(namespace, "allowPublicKeyRetrieval=true");
       Connection earlier = DriverManager.getConnection(url, user, "secret");
@@ -348,7 +348,7 @@ class ProtocolIT {
       opened.add(DriverManager.getConnection(url, user, "secret"));
 
       assertThat(strict.engine().connections().evictions()).isEqualTo(301 - 256);
-      assertThat(MysqlFixture.rows(earlier, "SELECT 1")).containsExactly("1");
+      assertThat(MySqlFixture.rows(earlier, "SELECT 1")).containsExactly("1");
       assertThatThrownBy(() -> DriverManager.getConnection(url, user, "secret"))
           .hasMessageContaining("sql.max-connections");
       opened.add(strict.connectTo(namespace));

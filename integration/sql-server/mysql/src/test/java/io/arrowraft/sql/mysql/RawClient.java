@@ -32,7 +32,7 @@ final class RawClient implements AutoCloseable {
 
   /** Connects, and reads the server's first packet. */
   RawClient(int port) throws IOException {
-    socket = new Socket(MysqlFixture.HOST, port);
+    socket = new Socket(MySqlFixture.HOST, port);
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));

@@ -48,7 +48,7 @@ class RealApplicationsIT {
           "transactions select_for_update constraints indexes introspection",
           "schema");
 
-  private final MysqlFixture ours = MysqlFixture.shared();
+  private final MySqlFixture ours = MySqlFixture.shared();
   private final String database = SqlFixture.newNamespace();
 
   @ParameterizedTest
@@ -60,12 +60,12 @@ class RealApplicationsIT {
     "ruby, rails.rb",
     "php, laravel.php"
   })
-  void applicationBehavesAsOnMysql(String interpreter, String script) throws Exception {
+  void applicationBehavesAsOnMySql(String interpreter, String script) throws Exception {
     assertSameOutput(new ExternalProgram(interpreter), script);
   }
 
   @Test
-  void airflowBehavesAsOnMysql() throws Exception {
+  void airflowBehavesAsOnMySql() throws Exception {
     Path requirements = SOURCES.resolve("applications/airflow-requirements.txt");
     assertSameOutput(ExternalProgram.python("airflow", requirements), "apache_airflow.py");
   }
@@ -78,7 +78,7 @@ class RealApplicationsIT {
 
   /** The limit applies to all modules together, because most failures are in {@code schema}. */
   @Test
-  void djangoPassesNearlyAllTestsThatPassOnMysql() throws Exception {
+  void djangoPassesNearlyAllTestsThatPassOnMySql() throws Exception {
     Set<String> expected = new TreeSet<>();
     Set<String> passed = new TreeSet<>();
     for (String modules : DJANGO_MODULES) {
@@ -108,7 +108,7 @@ class RealApplicationsIT {
     Files.writeString(
         migrations.resolve("V2__alter.sql"),
         "ALTER TABLE t ADD n INT DEFAULT 1; UPDATE t SET n = n + 1;");
-    try (MysqlFixture other = MysqlFixture.start(settings -> settings);
+    try (MySqlFixture other = MySqlFixture.start(settings -> settings);
         Connection connection = ours.connectTo(database)) {
       CompletableFuture<Integer> concurrent =
           CompletableFuture.supplyAsync(
@@ -116,13 +116,13 @@ class RealApplicationsIT {
       Flyway flyway = flyway(ours, migrations);
       assertThat(flyway.migrate().migrationsExecuted + concurrent.join()).isEqualTo(2);
       assertThat(flyway.migrate().migrationsExecuted).isZero();
-      assertThat(MysqlFixture.rows(connection, "SELECT * FROM t")).containsExactly("1|2");
+      assertThat(MySqlFixture.rows(connection, "SELECT * FROM t")).containsExactly("1|2");
       flyway.clean();
-      assertThat(MysqlFixture.rows(connection, "SHOW TABLES")).isEmpty();
+      assertThat(MySqlFixture.rows(connection, "SHOW TABLES")).isEmpty();
     }
   }
 
-  private Flyway flyway(MysqlFixture server, Path migrations) {
+  private Flyway flyway(MySqlFixture server, Path migrations) {
     return Flyway.configure()
         .dataSource(server.url(database), "root", "")
         .locations("filesystem:" + migrations)
@@ -132,7 +132,7 @@ class RealApplicationsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"mysqldump", "mariadb-dump", "mydumper"})
-  void dumpGoesFromMysqlToArrowraftAndBackUnchanged(String tool, @TempDir Path dumps)
+  void dumpGoesFromMySqlToArrowraftAndBackUnchanged(String tool, @TempDir Path dumps)
       throws Exception {
     int mysql = mysqlPort();
     load(mysql, Files.readString(SOURCES.resolve("applications/dumped.sql")));
@@ -171,13 +171,13 @@ class RealApplicationsIT {
   private List<String> describe() throws Exception {
     List<String> facts = new ArrayList<>();
     try (Connection mysql = ReferenceServer.mysql().connect(database)) {
-      for (String table : MysqlFixture.rows(mysql, "SHOW TABLES")) {
-        facts.addAll(MysqlFixture.rows(mysql, "CHECKSUM TABLE `%s`".formatted(table)));
-        facts.addAll(MysqlFixture.rows(mysql, "SHOW COLUMNS FROM `%s`".formatted(table)));
-        facts.addAll(MysqlFixture.rows(mysql, "SELECT count(*) FROM `%s`".formatted(table)));
+      for (String table : MySqlFixture.rows(mysql, "SHOW TABLES")) {
+        facts.addAll(MySqlFixture.rows(mysql, "CHECKSUM TABLE `%s`".formatted(table)));
+        facts.addAll(MySqlFixture.rows(mysql, "SHOW COLUMNS FROM `%s`".formatted(table)));
+        facts.addAll(MySqlFixture.rows(mysql, "SELECT count(*) FROM `%s`".formatted(table)));
       }
       facts.addAll(
-          MysqlFixture.rows(
+          MySqlFixture.rows(
               mysql,
               """
           SELECT table_name, constraint_name, constraint_type FROM information_schema.table_constraints
@@ -200,7 +200,7 @@ class RealApplicationsIT {
   private static String client(String program, int port, String input, String... arguments)
       throws Exception {
     Stream<String> server =
-        Stream.of("--host=" + MysqlFixture.HOST, "--port=" + port, "--user=root");
+        Stream.of("--host=" + MySqlFixture.HOST, "--port=" + port, "--user=root");
     return new ExternalProgram(program)
         .run(Stream.concat(server, Stream.of(arguments)).toList(), input)
         .success();
@@ -217,7 +217,7 @@ class RealApplicationsIT {
     Map<String, String> environment =
         Map.of(
             "MYSQL_HOST",
-            MysqlFixture.HOST,
+            MySqlFixture.HOST,
             "MYSQL_PORT",
             String.valueOf(port),
             "MYSQL_USER",

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.await;
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.await;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,10 +18,10 @@ class ShutdownIT {
   @Test
   void drainClosesIdleConnectionsAndLetsTransactionsFinish() throws Exception {
     String namespace = SqlFixture.newNamespace();
-    try (MysqlFixture server = MysqlFixture.start(UnaryOperator.identity());
+    try (MySqlFixture server = MySqlFixture.start(UnaryOperator.identity());
         Connection idle = server.connectTo(namespace);
         Connection busy = server.connectTo(namespace);
-        Connection other = MysqlFixture.shared().connectTo(namespace)) {
+        Connection other = MySqlFixture.shared().connectTo(namespace)) {
       run(busy, "CREATE TABLE t (id INT PRIMARY KEY)", "BEGIN", "INSERT INTO t VALUES (1)");
 
       assertThat(server.engine().drain(Duration.ZERO)).isPositive();
@@ -39,9 +39,9 @@ class ShutdownIT {
   @Test
   void statementThatFailsDuringTheDrainHasNoEffect() throws Exception {
     String namespace = SqlFixture.newNamespace();
-    try (MysqlFixture server = MysqlFixture.start(UnaryOperator.identity());
+    try (MySqlFixture server = MySqlFixture.start(UnaryOperator.identity());
         Connection writer = server.connectTo(namespace);
-        Connection other = MysqlFixture.shared().connectTo(namespace)) {
+        Connection other = MySqlFixture.shared().connectTo(namespace)) {
       run(writer, "CREATE TABLE t (id INT PRIMARY KEY)");
       FutureTask<Integer> acknowledged = new FutureTask<>(() -> insertUntilClosed(writer));
       new Thread(acknowledged).start();

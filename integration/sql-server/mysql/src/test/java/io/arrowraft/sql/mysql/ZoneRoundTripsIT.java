@@ -1,6 +1,6 @@
 package io.arrowraft.sql.mysql;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 
 import io.arrowraft.sql.testing.SqlFixture;
 import java.nio.file.Files;

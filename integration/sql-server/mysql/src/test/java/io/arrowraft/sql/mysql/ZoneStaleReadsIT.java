@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.testing.DelayProxy;

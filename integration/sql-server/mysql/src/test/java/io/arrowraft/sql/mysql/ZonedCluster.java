@@ -64,7 +64,7 @@ final class ZonedCluster implements AutoCloseable {
   private final PdProcess pd;
 
   /** An SQL server, and its links to the other zones. */
-  record Server(SqlEngine engine, MysqlServer mysql, List<DelayProxy> links) {
+  record Server(SqlEngine engine, MySqlServer mysql, List<DelayProxy> links) {
     Connection connect() throws SQLException {
       return DriverManager.getConnection(
           "jdbc:mysql://%s:%d/shop?sslMode=DISABLED&useLocalSessionState=true"
@@ -152,7 +152,7 @@ final class ZonedCluster implements AutoCloseable {
           .client()
           .await(engine.context().client().tables().namespaces().create("shop"));
     }
-    servers.add(new Server(engine, opened.add(MysqlServer.start(engine)), links));
+    servers.add(new Server(engine, opened.add(MySqlServer.start(engine)), links));
     return servers.get(servers.size() - 1);
   }
 

@@ -7,7 +7,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.kv.job.ReportedJob;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.sql.SqlEngine;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.replicate.apply.PendingWrites;
 import io.arrowraft.sql.replicate.schema.SourceSchemas;
 import io.arrowraft.sql.replicate.schema.SourceTable;
@@ -164,7 +164,7 @@ public final class Replicator implements AutoCloseable {
             owner,
             server.position(),
             Map.of(),
-            server.databaseCollation().orElse(MysqlCollations.DEFAULT),
+            server.databaseCollation().orElse(MySqlCollations.DEFAULT),
             Map.of(),
             now(),
             0);

@@ -117,7 +117,7 @@ class ReplicationCasesIT {
           kind,
           kind == Kind.MARIADB
               ? ReferenceServer.newMariaDb()
-              : ReferenceServer.newMysql(kind == Kind.MYSQL ? new String[0] : GTIDS));
+              : ReferenceServer.newMySql(kind == Kind.MYSQL ? new String[0] : GTIDS));
     }
     return SERVERS.get(kind);
   }
@@ -395,8 +395,8 @@ class ReplicationCasesIT {
 
   @Test
   void continuesOnThePromotedReplicaOfTheSource() throws Exception {
-    ReferenceServer primary = ReferenceServer.newMysql(GTIDS);
-    ReferenceServer standby = ReferenceServer.newMysql("--server-id=2", GTIDS[0], GTIDS[1]);
+    ReferenceServer primary = ReferenceServer.newMySql(GTIDS);
+    ReferenceServer standby = ReferenceServer.newMySql("--server-id=2", GTIDS[0], GTIDS[1]);
     try (ReplicatedDatabase db = new ReplicatedDatabase(primary)) {
       db.run("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
       db.start();

@@ -39,10 +39,10 @@ class ReplicationRateIT {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void appliesABacklogOfSysbench() throws Exception {
     ReferenceServer primary =
-        ReferenceServer.newMysql(
+        ReferenceServer.newMySql(
             "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--sync-binlog=0");
     ReferenceServer standby =
-        ReferenceServer.newMysql(
+        ReferenceServer.newMySql(
             "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--server-id=2", "--skip-log-bin");
     try (ReplicatedDatabase db = new ReplicatedDatabase(primary);
         SourceServer mysql =

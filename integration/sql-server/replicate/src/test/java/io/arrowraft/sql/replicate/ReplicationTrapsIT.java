@@ -43,7 +43,7 @@ class ReplicationTrapsIT {
   @BeforeAll
   static void startServers() throws Exception {
     mysql =
-        ReferenceServer.newMysql(
+        ReferenceServer.newMySql(
             "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--sync-binlog=0");
     mariaDb = ReferenceServer.newMariaDb();
   }
@@ -123,7 +123,7 @@ class ReplicationTrapsIT {
   }
 
   @TestFactory
-  Stream<DynamicTest> avoidsTheTrapsOfMysql() throws Exception {
+  Stream<DynamicTest> avoidsTheTrapsOfMySql() throws Exception {
     return traps(mysql, "MYSQL");
   }
 
@@ -227,7 +227,7 @@ class ReplicationTrapsIT {
     ReferenceServer server =
         switch (positions) {
           case "GTIDs" -> mysql;
-          case "files" -> ReferenceServer.newMysql();
+          case "files" -> ReferenceServer.newMySql();
           default -> mariaDb;
         };
     String reset = server == mariaDb ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS";
@@ -281,9 +281,9 @@ class ReplicationTrapsIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void stopsAtAStatementThatWritesThroughTheTriggerOfAnotherDatabase(boolean isMysql)
+  void stopsAtAStatementThatWritesThroughTheTriggerOfAnotherDatabase(boolean isMySql)
       throws Exception {
-    try (ReplicatedDatabase db = new ReplicatedDatabase(isMysql ? mysql : mariaDb);
+    try (ReplicatedDatabase db = new ReplicatedDatabase(isMySql ? mysql : mariaDb);
         SourceServer session = db.root()) {
       String other = "other_" + db.namespace;
       db.run("CREATE TABLE t (id INT)");
@@ -299,7 +299,7 @@ class ReplicationTrapsIT {
           .forEach(session::query);
       CompletableFuture<Void> process = db.start();
       db.awaitCurrent();
-      if (isMysql) {
+      if (isMySql) {
         session.query("INSERT INTO b VALUES (1)");
         db.assertEqual();
       }

@@ -13,7 +13,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
 /**
- * Reference model of how the samples of a {@link MysqlTestColumn} appear in Spark. It shares no
+ * Reference model of how the samples of a {@link MySqlTestColumn} appear in Spark. It shares no
  * code with the connector. Spark's values are represented by their SQL literals.
  */
 final class JdbcMapping {

@@ -93,7 +93,7 @@ final class RandomIndexedTable {
               "TIMESTAMP_NTZ'1500-01-01'|TIMESTAMP_NTZ'1970-01-01'"));
 
   private static final List<Domain> MYSQL_DOMAINS =
-      MysqlTestColumn.INDEXABLE.stream().map(RandomIndexedTable::domainOf).toList();
+      MySqlTestColumn.INDEXABLE.stream().map(RandomIndexedTable::domainOf).toList();
 
   /**
    * A query and the index through which to run it.
@@ -107,7 +107,7 @@ final class RandomIndexedTable {
   private final List<String> key;
   private final List<Domain> domains;
 
-  /** Creates the table. It has MySQL's types if its key contains a {@link MysqlTestColumn}. */
+  /** Creates the table. It has MySQL's types if its key contains a {@link MySqlTestColumn}. */
   RandomIndexedTable(AsyncClient client, String name, long seed, String... primaryKey) {
     random = new SplittableRandom(seed);
     keyed = primaryKey.length > 0;
@@ -132,7 +132,7 @@ final class RandomIndexedTable {
     TableHandle table =
         client
             .tables()
-            .handle(client.await(client.tables().createTable(MysqlTestColumn.declare(definition))));
+            .handle(client.await(client.tables().createTable(MySqlTestColumn.declare(definition))));
     client.await(
         table
             .bulk()
@@ -157,7 +157,7 @@ final class RandomIndexedTable {
     client.await(client.split(KeySpace.TRANSACTIONAL, List.copyOf(splits)));
   }
 
-  private static Domain domainOf(MysqlTestColumn column) {
+  private static Domain domainOf(MySqlTestColumn column) {
     String literals =
         column.samples().stream().map(JdbcMapping::read).collect(Collectors.joining("|"));
     return new Domain(column.columnName(), column.storedType(), column.samples(), literals);
@@ -208,7 +208,7 @@ final class RandomIndexedTable {
    * MySQL's columns. All three differ between the stored values and those in Spark.
    */
   List<Query> keyQueries() {
-    Domain first = domainOf(MysqlTestColumn.named(key.get(0)).orElseThrow());
+    Domain first = domainOf(MySqlTestColumn.named(key.get(0)).orElseThrow());
     return Stream.of(
             "SELECT @, id FROM %s WHERE " + condition(first),
             "SELECT @, id FROM %s ORDER BY @, id LIMIT " + random.nextInt(1, ROWS),

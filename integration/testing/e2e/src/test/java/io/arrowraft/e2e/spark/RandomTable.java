@@ -85,7 +85,7 @@ final class RandomTable {
   private final List<Field> inStruct = new ArrayList<>();
 
   /**
-   * @param mysql whether each {@link MysqlTestColumn} replaces the columns of its family
+   * @param mysql whether each {@link MySqlTestColumn} replaces the columns of its family
    */
   RandomTable(String name, RandomGenerator random, boolean mysql) {
     this.name = name;
@@ -102,9 +102,9 @@ final class RandomTable {
               0.1));
     }
     if (mysql) {
-      MysqlTestColumn.ALL.forEach(
+      MySqlTestColumn.ALL.forEach(
           column -> fields.removeIf(field -> field.family() == column.family()));
-      for (MysqlTestColumn column : MysqlTestColumn.ALL) {
+      for (MySqlTestColumn column : MySqlTestColumn.ALL) {
         fields.add(
             new Field(
                 column.columnName(),
@@ -154,7 +154,7 @@ final class RandomTable {
             inStruct.stream()
                 .map(field -> DataType.field(nameInStruct(field), field.type()))
                 .toList());
-    return MysqlTestColumn.declare(
+    return MySqlTestColumn.declare(
         table.column("s", DataType.struct(DataType.field("t", inner))).primaryKey("id"));
   }
 
@@ -178,7 +178,7 @@ final class RandomTable {
   }
 
   private static Object value(Field field, RandomGenerator random) {
-    Optional<MysqlTestColumn> mysql = MysqlTestColumn.named(field.name());
+    Optional<MySqlTestColumn> mysql = MySqlTestColumn.named(field.name());
     if (mysql.isPresent()) {
       return pick(mysql.get().samples(), random);
     }

@@ -109,7 +109,7 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
 
   @Test
   @Tag("nightly")
-  void eachFunctionAndAggregateOfMysqlColumnsHasSameResultWithAndWithoutPushdown() {
+  void eachFunctionAndAggregateOfMySqlColumnsHasSameResultWithAndWithoutPushdown() {
     newTable();
     awaitChunks(fromColumns, name());
     List<Query> all = eachFunctionAndAggregate();

@@ -29,7 +29,7 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
         dynamicTest("index scans return the same rows as table scans", () -> compare(1, 12)),
         dynamicTest(
             "keys and indexes with MySQL's types return the rows of a copy",
-            () -> compareMysql(1, 2, 4)),
+            () -> compareMySql(1, 2, 4)),
         dynamicTest("chooses access paths by cost and joins by statistics", this::chooseByCost),
         dynamicTest(
             "uses an index only at timestamps at which it is public",
@@ -49,17 +49,17 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
   @Test
   @Tag("nightly")
   void mysqlKeysAndIndexesReturnRowsOfCopyInLongRun() {
-    compareMysql(
+    compareMySql(
         Long.getLong("seed", 2),
-        MysqlTestColumn.INDEXABLE.size(),
+        MySqlTestColumn.INDEXABLE.size(),
         Integer.getInteger("queries", 64));
   }
 
-  private void compareMysql(long seed, int tables, int queriesOfTable) {
+  private void compareMySql(long seed, int tables, int queriesOfTable) {
     SparkSession session = ((org.apache.spark.sql.classic.SparkSession) spark()).cloneSession();
     JdbcMapping.configure(session);
     for (int number = 0; number < tables; number++) {
-      String key = MysqlTestColumn.INDEXABLE.get(number).columnName();
+      String key = MySqlTestColumn.INDEXABLE.get(number).columnName();
       String table = name + "_" + key;
       RandomIndexedTable random = new RandomIndexedTable(client, table, seed + number, key, "id");
       Dataset<Row> all = session.table("c." + table);

@@ -171,12 +171,12 @@ class SparkSmokeTest {
   @Test
   void generatedTestsUseTheColumnsThatTheSqlServerCreates() throws SQLException {
     execute(
-        MysqlTestColumn.ALL.stream()
+        MySqlTestColumn.ALL.stream()
             .map(column -> column.columnName() + " " + column.declaration())
             .collect(Collectors.joining(", ", "CREATE TABLE types (", ")")));
 
     TableDefinition generated =
-        MysqlTestColumn.declare(MysqlTestColumn.addAll(TableDefinition.named("bank.types")));
+        MySqlTestColumn.declare(MySqlTestColumn.addAll(TableDefinition.named("bank.types")));
     assertThat(client.await(client.tables().open("bank.types")).schema().columns())
         .isEqualTo(generated.toSchema(1).columns());
   }

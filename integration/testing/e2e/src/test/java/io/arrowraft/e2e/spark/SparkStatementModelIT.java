@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestFactory;
  * entries and errors after each. A seed determines the table, the settings and the statements. A
  * third of the statements run after their table or their source was cached and another client has
  * made that cache stale. Tables with MySQL's types have their own model, {@link
- * MysqlStatementModel}. System properties: {@code statements.seed} (the first), {@code
+ * MySqlStatementModel}. System properties: {@code statements.seed} (the first), {@code
  * statements.seeds} and {@code statements.count} (for each seed).
  */
 class SparkStatementModelIT extends ConcurrentCasesTestBase {
@@ -60,14 +60,14 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
   }
 
   @TestFactory
-  Stream<DynamicTest> statementsOnMysqlTypesMatchTheModel() {
-    return seeds(0, 3, 6, this::runOnMysqlTypes);
+  Stream<DynamicTest> statementsOnMySqlTypesMatchTheModel() {
+    return seeds(0, 3, 6, this::runOnMySqlTypes);
   }
 
   @TestFactory
   @Tag("nightly")
-  Stream<DynamicTest> statementsOnMysqlTypesMatchTheModelInLongRun() {
-    return seeds(1_000, 2 * MysqlTestColumn.INDEXABLE.size(), 24, this::runOnMysqlTypes);
+  Stream<DynamicTest> statementsOnMySqlTypesMatchTheModelInLongRun() {
+    return seeds(1_000, 2 * MySqlTestColumn.INDEXABLE.size(), 24, this::runOnMySqlTypes);
   }
 
   private Stream<DynamicTest> seeds(
@@ -144,11 +144,11 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
     }
   }
 
-  private void runOnMysqlTypes(long seed, int count) {
+  private void runOnMySqlTypes(long seed, int count) {
     RandomGenerator random = new SplittableRandom(seed);
-    List<MysqlTestColumn> keys = MysqlTestColumn.INDEXABLE;
-    MysqlStatementModel model =
-        new MysqlStatementModel(random, keys.get(Math.floorMod(seed, keys.size())));
+    List<MySqlTestColumn> keys = MySqlTestColumn.INDEXABLE;
+    MySqlStatementModel model =
+        new MySqlStatementModel(random, keys.get(Math.floorMod(seed, keys.size())));
     String table = name + "_" + Long.toUnsignedString(seed);
     TableHandle handle =
         client.tables().handle(client.await(client.tables().createTable(model.definition(table))));
@@ -226,7 +226,7 @@ class SparkStatementModelIT extends ConcurrentCasesTestBase {
         .hasSize(model.rows().size() * (model.unique() ? 3 : 1));
   }
 
-  private void assertStored(TableHandle table, MysqlStatementModel model, String context) {
+  private void assertStored(TableHandle table, MySqlStatementModel model, String context) {
     SnapshotReader now = client.await(client.snapshot());
     List<RowQuery> scans = new ArrayList<>(List.of(RowQuery.all()));
     table.schema().indexes().forEach(index -> scans.add(RowQuery.byIndex(index.name())));

@@ -40,8 +40,8 @@ class SparkStreamModelIT extends StreamingTestBase {
   private static final int KEYS = 4;
   private static final Pattern REWIND = Pattern.compile("delete the entries after batch (\\d+)");
 
-  private static final List<MysqlTestColumn> MYSQL_KEY =
-      List.of(MysqlTestColumn.NAME, MysqlTestColumn.CREATED);
+  private static final List<MySqlTestColumn> MYSQL_KEY =
+      List.of(MySqlTestColumn.NAME, MySqlTestColumn.CREATED);
 
   private interface Action {
     void run() throws Exception;
@@ -56,7 +56,7 @@ class SparkStreamModelIT extends StreamingTestBase {
   private Random random;
   private boolean isLog;
   private boolean isTableStream;
-  private List<MysqlTestColumn> mysqlColumns;
+  private List<MySqlTestColumn> mysqlColumns;
   private long nextValue;
   private int nextColumn;
 
@@ -110,11 +110,11 @@ class SparkStreamModelIT extends StreamingTestBase {
     random = new Random(seed * 0x9E3779B97F4A7C15L);
     isLog = seed % 2 == 0;
     isTableStream = seed % 4 == 0;
-    mysqlColumns = seed % 3 == 2 ? List.of() : MysqlTestColumn.ALL;
+    mysqlColumns = seed % 3 == 2 ? List.of() : MySqlTestColumn.ALL;
     JdbcMapping.configure(spark());
     try {
       source = newName();
-      Stream<String> mysqlKey = mysqlKey().map(MysqlTestColumn::columnName);
+      Stream<String> mysqlKey = mysqlKey().map(MySqlTestColumn::columnName);
       createTable(
           columns(source)
               .primaryKey(Stream.concat(mysqlKey, Stream.of("id")).toArray(String[]::new)));
@@ -139,14 +139,14 @@ class SparkStreamModelIT extends StreamingTestBase {
   }
 
   private TableDefinition.Builder columns(String table) {
-    return mysqlColumns.isEmpty() ? counters(table) : MysqlTestColumn.addAll(counters(table));
+    return mysqlColumns.isEmpty() ? counters(table) : MySqlTestColumn.addAll(counters(table));
   }
 
   private void createTable(TableDefinition.Builder table) {
-    client.await(client.tables().createTable(MysqlTestColumn.declare(table)));
+    client.await(client.tables().createTable(MySqlTestColumn.declare(table)));
   }
 
-  private Stream<MysqlTestColumn> mysqlKey() {
+  private Stream<MySqlTestColumn> mysqlKey() {
     return mysqlColumns.stream().filter(MYSQL_KEY::contains);
   }
 

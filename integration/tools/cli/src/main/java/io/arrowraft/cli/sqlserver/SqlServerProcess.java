@@ -24,7 +24,7 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.flight.FlightSqlServer;
-import io.arrowraft.sql.mysql.MysqlServer;
+import io.arrowraft.sql.mysql.MySqlServer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -55,7 +55,7 @@ public final class SqlServerProcess implements AutoCloseable {
 
   private final OpenResources opened = new OpenResources();
   private final Configuration settings;
-  private MysqlServer mysql;
+  private MySqlServer mysql;
   private FlightSqlServer flight;
   private RpcServer status;
   private SqlEngine engine;
@@ -84,7 +84,7 @@ public final class SqlServerProcess implements AutoCloseable {
     openStatus(telemetry);
     engine = opened.add(startEngine(telemetry));
     engine.warmUp();
-    mysql = opened.add(MysqlServer.start(engine));
+    mysql = opened.add(MySqlServer.start(engine));
     flight = opened.add(FlightSqlServer.start(engine));
     opened
         .add(new NodeGauges(telemetry.meters(), SystemTime.INSTANCE, security(settings)))

@@ -19,7 +19,7 @@ import io.arrowraft.sql.command.account.SqlAccounts;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.flight.FlightSqlServer;
-import io.arrowraft.sql.mysql.MysqlServer;
+import io.arrowraft.sql.mysql.MySqlServer;
 import io.arrowraft.sql.parser.text.Dialect;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,7 +117,7 @@ class MetricsPageTest {
     try (SqlEngine engine = SqlEngine.start(settings, telemetry.meters());
         SqlSession session =
             engine.open(SqlAccounts.internalUser(), Dialect.MYSQL, "test", () -> {})) {
-      MysqlServer.start(engine).close();
+      MySqlServer.start(engine).close();
       FlightSqlServer.start(engine).close();
       assertThatThrownBy(() -> session.execute("KILL 0")).isInstanceOf(SqlException.class);
       return parse(telemetry.exposition().get());

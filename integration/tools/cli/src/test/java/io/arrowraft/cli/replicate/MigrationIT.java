@@ -6,7 +6,7 @@ import io.arrowraft.cli.Commands;
 import io.arrowraft.cli.OneStoreCluster;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.mysql.MysqlServer;
+import io.arrowraft.sql.mysql.MySqlServer;
 import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.ReferenceServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -34,7 +34,7 @@ class MigrationIT {
   void formerSourceReceivesTheWritesAfterTheCutover(String charset, @TempDir Path directory)
       throws Exception {
     ReferenceServer server =
-        ReferenceServer.newMysql("--gtid-mode=ON", "--enforce-gtid-consistency=ON");
+        ReferenceServer.newMySql("--gtid-mode=ON", "--enforce-gtid-consistency=ON");
     int mysql = server.port();
     try (OneStoreCluster cluster = new OneStoreCluster(directory);
         SqlEngine engine =
@@ -45,7 +45,7 @@ class MigrationIT {
                     .with(SqlSettings.PASSWORD_ITERATIONS, 1_000)
                     .with(SqlSettings.MYSQL_PORT, 0),
                 new SimpleMeterRegistry());
-        MysqlServer sqlServer = MysqlServer.start(engine)) {
+        MySqlServer sqlServer = MySqlServer.start(engine)) {
       int arrowraft = sqlServer.port();
       client("mysql", mysql, "CREATE DATABASE shop");
       sql(

@@ -87,7 +87,7 @@ class ReplicationKillIT {
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void everySnapshotIsAStateOfTheSource() throws Exception {
-    server = ReferenceServer.newMysql("--gtid-mode=ON", "--enforce-gtid-consistency=ON");
+    server = ReferenceServer.newMySql("--gtid-mode=ON", "--enforce-gtid-consistency=ON");
     String pd = "--pd=127.0.0.1:" + freePort();
     arrowraft(
         "pd",

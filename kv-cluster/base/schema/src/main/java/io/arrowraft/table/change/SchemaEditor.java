@@ -77,7 +77,7 @@ final class SchemaEditor {
       columns.set(at, columns.get(at).withOnUpdate(set.clause()));
     } else if (edit instanceof SchemaEdit.SetMySqlType set) {
       int at = position(set.column());
-      columns.set(at, columns.get(at).withMysqlType(set.type()));
+      columns.set(at, columns.get(at).withMySqlType(set.type()));
     } else if (edit instanceof SchemaEdit.DropConstraint drop) {
       if (!constraints.removeIf(each -> each.name().equalsIgnoreCase(drop.name()))) {
         throw new SchemaException(

@@ -40,7 +40,7 @@ public final class SchemaEditCodec {
     } else if (edit instanceof SchemaEdit.SetMySqlType set) {
       set.type()
           .map(TableSchemaCodec::toProto)
-          .ifPresent(out.setSubject(set.column()).getMysqlTypeBuilder()::setValue);
+          .ifPresent(out.setSubject(set.column()).getMySqlTypeBuilder()::setValue);
     } else if (edit instanceof SchemaEdit.DropConstraint drop) {
       out.setSubject(drop.name()).setDropConstraint(NONE);
     } else if (edit instanceof SchemaEdit.WidenColumn widen) {
@@ -86,10 +86,10 @@ public final class SchemaEditCodec {
               subject,
               optional(in.getOnUpdate().hasValue(), in.getOnUpdate().getValue())
                   .map(TableSchemaCodec::fromProto));
-      case MYSQL_TYPE ->
+      case MY_SQL_TYPE ->
           new SchemaEdit.SetMySqlType(
               subject,
-              optional(in.getMysqlType().hasValue(), in.getMysqlType().getValue())
+              optional(in.getMySqlType().hasValue(), in.getMySqlType().getValue())
                   .map(TableSchemaCodec::fromProto));
       case DROP_CONSTRAINT -> new SchemaEdit.DropConstraint(subject);
       case WIDEN -> new SchemaEdit.WidenColumn(subject, DataType.parse(in.getWiden()));

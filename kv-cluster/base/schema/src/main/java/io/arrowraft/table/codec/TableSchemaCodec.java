@@ -143,7 +143,7 @@ public final class TableSchemaCodec {
         .ifPresent(value -> out.setOriginDefault(ConstraintCodec.encode(type, value)));
     column.comment().filter(text -> !text.isEmpty()).ifPresent(out::setComment);
     column.onUpdate().map(TableSchemaCodec::toProto).ifPresent(out::setOnUpdate);
-    column.mysqlType().map(TableSchemaCodec::toProto).ifPresent(out::setMysqlType);
+    column.mysqlType().map(TableSchemaCodec::toProto).ifPresent(out::setMySqlType);
     column.collation().map(Collation::weights).ifPresent(out::setCollationWeights);
     ColumnGenerator generator = column.generator().orElse(null);
     if (generator instanceof ColumnGenerator.Identity identity) {
@@ -195,7 +195,7 @@ public final class TableSchemaCodec {
               case GENERATOR_NOT_SET -> null;
             }),
         optional(in.hasOnUpdate(), in.getOnUpdate()).map(TableSchemaCodec::fromProto),
-        optional(in.hasMysqlType(), in.getMysqlType()).map(TableSchemaCodec::fromProto));
+        optional(in.hasMySqlType(), in.getMySqlType()).map(TableSchemaCodec::fromProto));
   }
 
   static SchemaProtos.OnUpdate toProto(OnUpdate clause) {

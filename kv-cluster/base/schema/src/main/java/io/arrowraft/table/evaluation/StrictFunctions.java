@@ -95,7 +95,7 @@ final class StrictFunctions {
         DateTimeFormatter format = ExpressionConstants.format(call);
         yield values -> format.format(zoned(values[0], zone));
       }
-      default -> MysqlOperations.of(call);
+      default -> MySqlOperations.of(call);
     };
   }
 

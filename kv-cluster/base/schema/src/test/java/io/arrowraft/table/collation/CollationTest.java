@@ -71,7 +71,7 @@ class CollationTest {
     "LATIN1_SWEDISH_CI, å, z, 1",
     "LATIN1_SWEDISH_CI, 'Ü ', y, 0"
   })
-  void comparesLikeMysql(Collation collation, String left, String right, int expected) {
+  void comparesLikeMySql(Collation collation, String left, String right, int expected) {
     assertThat(compare(collation, left, right)).isEqualTo(expected);
   }
 

@@ -122,7 +122,7 @@ class DatumsTest {
 
   /** Uses the example from MySQL's documentation of its binary decimal format. */
   @Test
-  void decimalEncodingMatchesMysqlDocumentationExample() {
+  void decimalEncodingMatchesMySqlDocumentationExample() {
     DecimalLayout layout = DecimalLayout.of(14, 4);
     byte[] positive =
         new KeyBuilder().decimalDatum(new BigInteger("12345678901234"), layout).toByteArray();

@@ -258,7 +258,7 @@ class StoredExpressionDifferentialTest {
   }
 
   @Test
-  void parsesTheCaseMappingsOfMysqlAgain() {
+  void parsesTheCaseMappingsOfMySqlAgain() {
     String sql = "mysql_upper(mysql_lower(text))";
     RowExpression stored = inZone("UTC", () -> stored(sql, DataType.STRING));
     assertThat(ExpressionTranslator.sql(stored, TABLE)).isEqualTo(sql);

@@ -10,7 +10,7 @@ import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.sql.session.binlog.StoredBinlog;
@@ -192,7 +192,7 @@ public final class CatalogReader {
   /** Returns the name of the collation that the new tables of a namespace inherit. */
   public String collationOf(String namespace) {
     return InformationSchema.isNamed(namespace)
-        ? MysqlCollations.BINARY
-        : MysqlCollations.ofDatabase(context.await(Namespaces.require(snapshot, namespace)));
+        ? MySqlCollations.BINARY
+        : MySqlCollations.ofDatabase(context.await(Namespaces.require(snapshot, namespace)));
   }
 }

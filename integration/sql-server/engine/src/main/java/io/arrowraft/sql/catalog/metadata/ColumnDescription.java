@@ -5,9 +5,9 @@ import io.arrowraft.spark.shared.types.CatalystValues;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.runtime.DeclaredValues;
-import io.arrowraft.sql.expression.runtime.MysqlDateText;
+import io.arrowraft.sql.expression.runtime.MySqlDateText;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.Token;
@@ -107,7 +107,7 @@ public record ColumnDescription(
               field.name(),
               type,
               field.nullable(),
-              MysqlCollations.of(field).or(() -> collation(type, field.dataType())),
+              MySqlCollations.of(field).or(() -> collation(type, field.dataType())),
               "",
               none,
               none,
@@ -163,7 +163,7 @@ public record ColumnDescription(
     }
     return Optional.of(
         CollationCalls.isBinaryString(string)
-            ? MysqlCollations.BINARY
+            ? MySqlCollations.BINARY
             : CollationCalls.ofSparkType(string)
                 .map(Collation::sqlName)
                 .orElse(string.collationName()));
@@ -216,8 +216,8 @@ public record ColumnDescription(
             : micros;
     int digits = declared.timePrecision();
     return (declared.name().equals("time")
-            ? MysqlDateText.timeText(micros, digits)
-            : MysqlDateText.datetimeText(local, digits))
+            ? MySqlDateText.timeText(micros, digits)
+            : MySqlDateText.datetimeText(local, digits))
         .toString();
   }
 

@@ -8,7 +8,7 @@ import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.session.Privilege;
@@ -116,8 +116,8 @@ final class DefinitionReports {
                   requoted(text),
                   ColumnDescription.CHARACTER_SET,
                   ViewText.mysql(view.get()).isPresent()
-                      ? MysqlCollations.DEFAULT
-                      : MysqlCollations.BINARY)));
+                      ? MySqlCollations.DEFAULT
+                      : MySqlCollations.BINARY)));
     }
     TableSchema table = catalog.existingTable(name);
     for (String omitted : MySqlCreateTable.omissions(table)) {
@@ -173,7 +173,7 @@ final class DefinitionReports {
             .formatted(
                 ifNotExists ? "/*!32312 IF NOT EXISTS*/ " : "",
                 SqlQuoting.identifier(name),
-                MysqlCollations.characterSetOf(catalog.collationOf(name)),
+                MySqlCollations.characterSetOf(catalog.collationOf(name)),
                 catalog.collationOf(name));
     return TextResults.of(
         List.of("Database", "Create Database"), List.of(List.of(name, requoted(text))));

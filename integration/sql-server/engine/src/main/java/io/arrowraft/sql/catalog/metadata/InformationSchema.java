@@ -4,7 +4,7 @@ import static io.arrowraft.sql.catalog.metadata.ColumnDescription.CHARACTER_SET;
 
 import io.arrowraft.sql.catalog.metadata.SystemRelation.Rows;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class InformationSchema {
             name -> {
               String collation = scope.catalog().collationOf(name);
               rows.add(
-                  CATALOG, name, MysqlCollations.characterSetOf(collation), collation, null, "NO");
+                  CATALOG, name, MySqlCollations.characterSetOf(collation), collation, null, "NO");
             });
   }
 
@@ -84,7 +84,7 @@ public final class InformationSchema {
         null,
         null,
         null,
-        MysqlCollations.ofTable(table.properties()),
+        MySqlCollations.ofTable(table.properties()),
         null,
         "",
         table.properties().getOrDefault(TableSchema.COMMENT, ""));
@@ -161,7 +161,7 @@ public final class InformationSchema {
           type.precision(),
           type.scale(),
           type.timePrecision(),
-          column.collation().map(MysqlCollations::characterSetOf).orElse(null),
+          column.collation().map(MySqlCollations::characterSetOf).orElse(null),
           column.collation().orElse(null),
           type.sql(),
           column.key(),
@@ -187,6 +187,6 @@ public final class InformationSchema {
                     view.properties().getOrDefault(TableCatalog.PROP_OWNER, ""),
                     "INVOKER",
                     CHARACTER_SET,
-                    MysqlCollations.BINARY));
+                    MySqlCollations.BINARY));
   }
 }

@@ -4,7 +4,7 @@ import static io.arrowraft.sql.catalog.metadata.SqlQuoting.identifier;
 import static io.arrowraft.sql.catalog.metadata.SqlQuoting.identifiers;
 
 import io.arrowraft.spark.options.TableProperty;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.ColumnGenerator;
@@ -53,7 +53,7 @@ public record MySqlCreateTable(
         ColumnDescription.of(table),
         TableKey.of(table),
         constraints,
-        MysqlCollations.ofTable(table.properties()),
+        MySqlCollations.ofTable(table.properties()),
         Optional.ofNullable(table.properties().get(TableSchema.COMMENT)));
   }
 
@@ -93,7 +93,7 @@ public record MySqlCreateTable(
 
   /** Returns the option of a table or a database that sets its default collation. */
   public static String collationClause(String collation) {
-    return "DEFAULT CHARSET=" + MysqlCollations.characterSetOf(collation) + " COLLATE=" + collation;
+    return "DEFAULT CHARSET=" + MySqlCollations.characterSetOf(collation) + " COLLATE=" + collation;
   }
 
   /** Returns the definition of a key, with its column names formatted by a function. */
@@ -130,7 +130,7 @@ public record MySqlCreateTable(
             name ->
                 !List.of(
                             TableSchema.COMMENT,
-                            MysqlCollations.PROPERTY,
+                            MySqlCollations.PROPERTY,
                             AutoId.FIRST_NUMBER,
                             TableProperty.PRIMARY_KEY_NAME.key())
                         .contains(name)

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ExpressionSql;
@@ -82,11 +82,11 @@ public final class PortableTable {
 
   private static ColumnDescription column(TableSchema table, Column column, List<TableKey> keys) {
     ColumnDescription exact = ColumnDescription.of(table, column, keys);
-    boolean ofMysql =
+    boolean ofMySql =
         column
             .generator()
             .flatMap(ColumnGenerator::formula)
-            .filter(formula -> isOfMysql(formula, table))
+            .filter(formula -> isOfMySql(formula, table))
             .isPresent();
     // MySQL allows one AUTO_INCREMENT column, which must start a key.
     Optional<String> counter =
@@ -100,9 +100,9 @@ public final class PortableTable {
         exact.nullable(),
         exact.collation().map(PortableTable::collation),
         exact.key(),
-        exact.constantDefault().filter(value -> hasMysqlType(column) && holdsDefault(column)),
-        exact.defaultExpression().filter(sql -> ofMysql || sql.startsWith("CURRENT_TIMESTAMP")),
-        exact.generatedAs().filter(sql -> ofMysql),
+        exact.constantDefault().filter(value -> hasMySqlType(column) && holdsDefault(column)),
+        exact.defaultExpression().filter(sql -> ofMySql || sql.startsWith("CURRENT_TIMESTAMP")),
+        exact.generatedAs().filter(sql -> ofMySql),
         counter.equals(Optional.of(exact.name())),
         exact.onUpdate(),
         shortened(exact.comment(), COLUMN_COMMENT_MAX));
@@ -125,7 +125,7 @@ public final class PortableTable {
     return column.collation().filter(each -> each.sqlName().startsWith("latin1_")).isPresent();
   }
 
-  private static boolean isOfMysql(RowExpression expression, TableSchema table) {
+  private static boolean isOfMySql(RowExpression expression, TableSchema table) {
     return ExpressionSql.mysqlText(expression, table.columns()).isPresent();
   }
 
@@ -133,7 +133,7 @@ public final class PortableTable {
    * Returns false for nested types, which become JSON, and for intervals and decimals of a larger
    * scale than MySQL's, which become strings.
    */
-  public static boolean hasMysqlType(Column column) {
+  public static boolean hasMySqlType(Column column) {
     DeclaredType type = DeclaredType.of(column);
     return type.sparkType().isPresent()
         && !(type.name().equals("decimal") && type.scale() > DECIMAL_SCALE_MAX);
@@ -141,7 +141,7 @@ public final class PortableTable {
 
   private static DeclaredType type(Column column) {
     DeclaredType type = DeclaredType.of(column);
-    if (!hasMysqlType(column)) {
+    if (!hasMySqlType(column)) {
       return column.type().isNested()
           ? DeclaredType.named("json")
           : DeclaredType.named("varchar", TEXT_FORM_LENGTH_MAX);
@@ -157,7 +157,7 @@ public final class PortableTable {
 
   /** Replaces a collation of Spark with one under which no distinct values are equal. */
   public static String collation(String name) {
-    return name.matches("utf8mb4_.*|latin1_.*|binary") ? name : MysqlCollations.BINARY;
+    return name.matches("utf8mb4_.*|latin1_.*|binary") ? name : MySqlCollations.BINARY;
   }
 
   /** Gives the strings of a key a prefix if InnoDB cannot index their whole values. */
@@ -244,7 +244,7 @@ public final class PortableTable {
                       || actions.onUpdate() == ReferentialAction.CASCADE)
           .ifPresent(actions -> assigned.addAll(key.columnIds()));
     }
-    return isOfMysql(check, table)
+    return isOfMySql(check, table)
         && check
             .nodes()
             .noneMatch(

@@ -2,7 +2,7 @@ package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.sql.catalog.metadata.SystemRelation.Rows;
 import io.arrowraft.sql.catalog.metadata.SystemRelation.Source;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.collation.name.NumberedCollation;
 import io.arrowraft.sql.parser.Keywords;
 import io.arrowraft.sql.session.ClientSession;
@@ -45,7 +45,7 @@ final class ServerRelations {
     rows.add("binary", "binary", "Binary pseudo charset", 1);
     rows.add("latin1", "latin1_swedish_ci", "cp1252 West European", 1);
     rows.add("utf8mb3", "utf8mb3_general_ci", "UTF-8 Unicode", 3);
-    rows.add("utf8mb4", MysqlCollations.DEFAULT, "UTF-8 Unicode", 4);
+    rows.add("utf8mb4", MySqlCollations.DEFAULT, "UTF-8 Unicode", 4);
   }
 
   static void collations(Rows rows) {

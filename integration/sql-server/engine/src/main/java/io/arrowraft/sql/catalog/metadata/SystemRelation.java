@@ -1,6 +1,6 @@
 package io.arrowraft.sql.catalog.metadata;
 
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.StatementContext;
@@ -76,8 +76,8 @@ public final class SystemRelation implements Table {
       }
       if (type.equals(DataTypes.StringType)) {
         metadata.putString(
-            MysqlCollations.PROPERTY,
-            column.endsWith("!") ? MysqlCollations.BINARY : Collation.UTF8MB4_GENERAL_CI.sqlName());
+            MySqlCollations.PROPERTY,
+            column.endsWith("!") ? MySqlCollations.BINARY : Collation.UTF8MB4_GENERAL_CI.sqlName());
       }
       fields = fields.add(column.replaceFirst("[#%$@!]$", ""), type, true, metadata.build());
     }

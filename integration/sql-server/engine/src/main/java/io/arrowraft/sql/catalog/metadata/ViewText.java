@@ -38,7 +38,7 @@ public final class ViewText {
   }
 
   /** Returns whether the query of a view is the result of {@link #failing}. */
-  public static boolean isMysqlOnly(ViewDefinition view) {
+  public static boolean isMySqlOnly(ViewDefinition view) {
     return view.query().equals(failing(view.queryColumns()));
   }
 }

@@ -4,7 +4,7 @@ import io.arrowraft.catalog.name.CatalogNames;
 import io.arrowraft.catalog.name.Namespaces;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.SqlValue;
@@ -55,11 +55,11 @@ public final class SessionCommands {
       case "EXPLAIN", "DESCRIBE", "DESC" -> parseExplain(text, arguments);
       case "ALTER" -> BinlogCommands.alter(tokens);
       case "UNLOCK" -> Optional.of(new LockCommands(tokens, session).unlock());
-      default -> text.dialect() == Dialect.MYSQL ? parseMysqlOnly(text, tokens) : Optional.empty();
+      default -> text.dialect() == Dialect.MYSQL ? parseMySqlOnly(text, tokens) : Optional.empty();
     };
   }
 
-  private Optional<SqlCommand> parseMysqlOnly(SqlText text, TokenCursor tokens) {
+  private Optional<SqlCommand> parseMySqlOnly(SqlText text, TokenCursor tokens) {
     return switch (text.keyword(0)) {
       case "PURGE" -> Optional.of(BinlogCommands.purge(tokens, planned));
       case "LOCK" -> Optional.of(new LockCommands(tokens, session).lock());
@@ -102,7 +102,7 @@ public final class SessionCommands {
       }
       session.setDatabase(
           found,
-          MysqlCollations.ofDatabase(
+          MySqlCollations.ofDatabase(
               InformationSchema.isNamed(found)
                   ? Map.of()
                   : context.await(catalog.properties(found))));

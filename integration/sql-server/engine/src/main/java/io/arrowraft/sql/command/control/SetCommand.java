@@ -1,7 +1,7 @@
 package io.arrowraft.sql.command.control;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.parser.text.Token;
@@ -182,7 +182,7 @@ final class SetCommand implements SqlCommand {
         });
     if (variable == SystemVariable.CHARACTER_SET_CONNECTION) {
       String collation =
-          MysqlCollations.declared(Optional.of((String) parsed), Optional.empty()).orElseThrow();
+          MySqlCollations.declared(Optional.of((String) parsed), Optional.empty()).orElseThrow();
       assign(SystemVariable.COLLATION_CONNECTION, collation, context);
     }
   }

@@ -11,7 +11,7 @@ import io.arrowraft.sql.command.ddl.TableElement.CheckSpec;
 import io.arrowraft.sql.command.ddl.TableElement.ColumnSpec;
 import io.arrowraft.sql.command.ddl.TableElement.ConditionSpec;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.sql.parser.StatementParser;
 import io.arrowraft.sql.parser.text.SqlText;
@@ -92,7 +92,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
           return RowRules.withValueForExistingRows(
               complete
                   .withOriginDefault(complete.defaultValue())
-                  .withMysqlType(column.declared().map(DeclaredType::stored)),
+                  .withMySqlType(column.declared().map(DeclaredType::stored)),
               Instant.EPOCH);
         },
         TableChange.addColumn(
@@ -178,7 +178,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   }
 
   private String inheritedCollation() {
-    return MysqlCollations.ofTable(table().properties());
+    return MySqlCollations.ofTable(table().properties());
   }
 
   private Optional<io.arrowraft.table.DataType> storedType(ColumnSpec column) {
@@ -197,7 +197,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
 
   /** Implements {@code CONVERT TO CHARACTER SET}. */
   void convertTo(String collation) {
-    if (collation.equals(MysqlCollations.OF_BYTES)) {
+    if (collation.equals(MySqlCollations.OF_BYTES)) {
       throw SqlError.UNSUPPORTED.exception(
           "CONVERT TO CHARACTER SET binary is not supported. Use MODIFY to give each column a binary type.");
     }
@@ -205,7 +205,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
       if (column.type().kind() == io.arrowraft.table.DataType.Kind.STRING) {
         var type =
             TextType.withCollation(
-                column.declared(), MysqlCollations.named(collation).map(Collation::name));
+                column.declared(), MySqlCollations.named(collation).map(Collation::name));
         if (invalidatesRows(keys.column(column.name()), type)) {
           changes.redefine(table -> CopyingChanges.withType(table, column.name(), type));
         } else {

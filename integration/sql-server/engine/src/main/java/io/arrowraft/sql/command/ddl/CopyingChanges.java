@@ -5,7 +5,7 @@ import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.spark.options.TableProperty;
 import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
@@ -116,6 +116,6 @@ final class CopyingChanges {
             .columns()
             .get(0);
     return translated.withType(
-        column.collated(translated.type(), MysqlCollations.ofTable(table.properties())));
+        column.collated(translated.type(), MySqlCollations.ofTable(table.properties())));
   }
 }

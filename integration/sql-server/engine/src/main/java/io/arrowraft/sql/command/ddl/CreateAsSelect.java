@@ -7,7 +7,7 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.CollationRule;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.optimize.BoundStatement;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.parser.text.SqlText;
@@ -102,7 +102,7 @@ record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
       collations
           .get(fields.size())
           .filter(found -> CollationCalls.isBinaryString(type))
-          .ifPresent(found -> metadata.putString(MysqlCollations.PROPERTY, found));
+          .ifPresent(found -> metadata.putString(MySqlCollations.PROPERTY, found));
       fields.add(DataTypes.createStructField(name, type, true, metadata.build()));
     }
     return fields;

@@ -10,7 +10,7 @@ import io.arrowraft.sql.command.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.command.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.optimize.BoundStatement;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.parser.text.SqlText;
@@ -51,8 +51,8 @@ final class MySqlAlteration {
   void setCollation(String name) {
     changes.edit(
         new SchemaEdit.Property(
-            MysqlCollations.PROPERTY,
-            Optional.of(name).filter(given -> !given.equals(MysqlCollations.BINARY))));
+            MySqlCollations.PROPERTY,
+            Optional.of(name).filter(given -> !given.equals(MySqlCollations.BINARY))));
   }
 
   /**

@@ -11,7 +11,7 @@ import io.arrowraft.sql.command.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.command.ddl.TableElement.PrimaryKeySpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.sql.parser.StatementParser;
 import io.arrowraft.sql.parser.text.Dialect;
@@ -315,7 +315,7 @@ final class MySqlElements {
                   generatedAs,
                   autoIncrement,
                   updatesTime,
-                  MysqlCollations.declared(characterSet, collation),
+                  MySqlCollations.declared(characterSet, collation),
                   comment)));
       if (primary) {
         all.add(new PrimaryKeySpec(List.of(name)));

@@ -7,7 +7,7 @@ import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.runtime.MysqlDates;
+import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.table.Column;
@@ -275,7 +275,7 @@ final class MySqlExpressions {
     return value instanceof RowExpression.Constant constant
             && String.valueOf(constant.value().orElse(null)).matches("0?[1-9]\\d?")
         ? RowExpression.value(
-            MysqlDates.fullYear(Integer.parseInt(constant.value().get().toString())))
+            MySqlDates.fullYear(Integer.parseInt(constant.value().get().toString())))
         : value;
   }
 

@@ -10,7 +10,7 @@ import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.TokenCursor;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -154,7 +154,7 @@ final class MySqlTypes {
         yield name.equals("tinyint") && size == 1 && !unsigned ? named(name, 1) : named(name);
       }
       case "decimal" -> {
-        requireAtMost(SqlError.PRECISION_TOO_LARGE, name, size, MysqlDecimals.PRECISION_MAX);
+        requireAtMost(SqlError.PRECISION_TOO_LARGE, name, size, MySqlDecimals.PRECISION_MAX);
         yield named(name, size == 0 ? 10 : size, scale(name, sizes));
       }
       case "float", "double" -> {

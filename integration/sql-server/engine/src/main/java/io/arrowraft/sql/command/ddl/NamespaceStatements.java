@@ -4,7 +4,7 @@ import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.spark.shared.ddl.TableProperties;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.session.Privilege;
@@ -145,8 +145,8 @@ final class NamespaceStatements {
         properties.putAll(properties(tokens, unset));
       }
     }
-    MysqlCollations.declared(characterSet, collation)
-        .ifPresent(name -> properties.put(MysqlCollations.PROPERTY, Optional.of(name)));
+    MySqlCollations.declared(characterSet, collation)
+        .ifPresent(name -> properties.put(MySqlCollations.PROPERTY, Optional.of(name)));
   }
 
   /** Parses the properties of a database or a view. */

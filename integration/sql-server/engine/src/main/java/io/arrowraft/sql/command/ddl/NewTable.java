@@ -13,7 +13,7 @@ import io.arrowraft.sql.command.ddl.TableElement.ForeignKeySpec;
 import io.arrowraft.sql.command.ddl.TableElement.IndexSpec;
 import io.arrowraft.sql.command.ddl.TableElement.PrimaryKeySpec;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.AutoId;
@@ -56,7 +56,7 @@ record NewTable(List<TableElement> elements, TableOptions options) {
                 Optional.empty(),
                 false,
                 original.flatMap(column -> column.onUpdate()).isPresent(),
-                MysqlCollations.of(field),
+                MySqlCollations.of(field),
                 original.flatMap(column -> column.comment()));
         all.add(new ColumnSpec(field.name(), field.dataType(), declaredType(field), attributes));
       }
@@ -83,8 +83,8 @@ record NewTable(List<TableElement> elements, TableOptions options) {
     // An AUTO_INCREMENT column does not become the primary key unless it is declared as such.
     properties.put(TableProperty.PRIMARY_KEY.key(), "");
     properties.putAll(options.properties());
-    if (!inherited.equals(MysqlCollations.BINARY)) {
-      properties.put(MysqlCollations.PROPERTY, inherited);
+    if (!inherited.equals(MySqlCollations.BINARY)) {
+      properties.put(MySqlCollations.PROPERTY, inherited);
     }
     List<Column> columns = new ArrayList<>();
     for (ColumnSpec column : all(ColumnSpec.class)) {

@@ -7,7 +7,7 @@ import io.arrowraft.catalog.change.SchemaJob;
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.InvalidRequestException;
-import io.arrowraft.sql.bind.MysqlPlanner;
+import io.arrowraft.sql.bind.MySqlPlanner;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
 import io.arrowraft.sql.error.SqlError;
@@ -126,7 +126,7 @@ sealed class SchemaExecutor permits DetachedExecutor {
 
   /** Plans the query of a view in MySQL's dialect, and records the columns of its stars. */
   QueryPlan planView(SqlText query, Map<Query.Star, String> stars) {
-    return planner.planAsWritten(requireQuery(query), MysqlPlanner.recording(stars), context);
+    return planner.planAsWritten(requireQuery(query), MySqlPlanner.recording(stars), context);
   }
 
   /** Like {@link #plan}, but in the dialect of the text and with constant literals. */
@@ -137,7 +137,7 @@ sealed class SchemaExecutor permits DetachedExecutor {
   /** Computes an expression of MySQL's dialect whose value must always be the same. */
   SqlValue evaluate(Expr constant) {
     QueryPlan plan =
-        planner.planAsWritten(SqlText.parse(""), MysqlPlanner.selecting(constant), context);
+        planner.planAsWritten(SqlText.parse(""), MySqlPlanner.selecting(constant), context);
     if (!plan.resolved().deterministic()
         || PlanTrees.expressions(plan.optimized()).stream()
             .anyMatch(ParameterSlot.class::isInstance)) {

@@ -11,7 +11,7 @@ import io.arrowraft.spark.shared.ddl.IndexedTable;
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.limit.LimitedParser;
 import io.arrowraft.sql.expression.mysql.DialectRules;
 import io.arrowraft.sql.parser.text.Dialect;
@@ -210,9 +210,9 @@ final class SparkStatements {
     for (ColumnDefinition column : columns) {
       StructField field =
           new StructField(column.name(), column.dataType(), true, column.metadata());
-      MysqlCollations.of(field)
+      MySqlCollations.of(field)
           .filter(name -> CollationCalls.isBinaryString(field.dataType()))
-          .flatMap(MysqlCollations::named)
+          .flatMap(MySqlCollations::named)
           .ifPresent(
               collation ->
                   properties.put(ColumnCollations.PROPERTY + field.name(), collation.sqlName()));

@@ -15,7 +15,7 @@ import io.arrowraft.table.IntervalType;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.RowExpression.Constant;
 import io.arrowraft.table.RowOperator;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -164,7 +164,7 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
       throw unsupported("the conversion of a " + type.sql() + " to a string");
     }
     return as(
-        StoredDecimals.isUnbounded(value) ? rounded(value, MysqlDecimals.SCALE_MAX) : value,
+        StoredDecimals.isUnbounded(value) ? rounded(value, MySqlDecimals.SCALE_MAX) : value,
         DataType.STRING);
   }
 

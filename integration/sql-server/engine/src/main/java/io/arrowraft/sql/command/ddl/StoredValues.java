@@ -92,7 +92,7 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
 
   ColumnConversion conversion(Column column, DeclaredType declared) {
     return new ColumnConversion(
-        column.withMysqlType(Optional.of(declared.stored())), schemas.context().session());
+        column.withMySqlType(Optional.of(declared.stored())), schemas.context().session());
   }
 
   /** The cause may be null. */

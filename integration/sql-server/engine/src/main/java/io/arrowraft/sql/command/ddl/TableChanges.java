@@ -203,7 +203,7 @@ final class TableChanges {
                       given
                           .toColumn(1)
                           .withOnUpdate(edited.onUpdate())
-                          .withMysqlType(edited.mysqlType()));
+                          .withMySqlType(edited.mysqlType()));
                 })
             .toList(),
         table.primaryKey(),

@@ -3,7 +3,7 @@ package io.arrowraft.sql.command.ddl;
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.OnUpdate;
@@ -36,7 +36,7 @@ sealed interface TableElement {
 
     /** Returns this column, or a column of bytes if it has or inherits the character set binary. */
     ColumnSpec inheriting(String ofTable) {
-      if (!attributes.collation().orElse(ofTable).equals(MysqlCollations.OF_BYTES)
+      if (!attributes.collation().orElse(ofTable).equals(MySqlCollations.OF_BYTES)
           || declared.filter(own -> own.isText() && !own.hasMembers()).isEmpty()) {
         return this;
       }
@@ -68,7 +68,7 @@ sealed interface TableElement {
       }
       return TextType.withCollation(
           translated,
-          MysqlCollations.named(attributes.collation().orElse(ofTable)).map(Collation::name));
+          MySqlCollations.named(attributes.collation().orElse(ofTable)).map(Collation::name));
     }
 
     /** Like {@link #collated(io.arrowraft.table.DataType, String)}, for a whole column. */

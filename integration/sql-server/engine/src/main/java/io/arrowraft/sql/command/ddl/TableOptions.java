@@ -3,7 +3,7 @@ package io.arrowraft.sql.command.ddl;
 import static io.arrowraft.sql.command.ddl.DdlCommands.unsupported;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.TableSchema;
@@ -57,7 +57,7 @@ final class TableOptions {
 
   /** Returns the collation that the options declare, directly or by a character set. */
   Optional<String> collation() {
-    return MysqlCollations.declared(characterSet, collation);
+    return MySqlCollations.declared(characterSet, collation);
   }
 
   /** Returns the next value of the {@code AUTO_INCREMENT} column. */

@@ -6,7 +6,7 @@ import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.mysql.MysqlFunctions;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.table.Column;
@@ -68,7 +68,7 @@ public final class ColumnConversion {
   public Expression operand(Expression value) {
     DataType from = value.dataType();
     if (converter == null || from instanceof NullType) {
-      return MysqlFunctions.assign(value, target.type());
+      return MySqlFunctions.assign(value, target.type());
     } else if (converter instanceof NumberConverter) {
       return numericOperand(value);
     } else if (converter instanceof StringConverter || converter instanceof MemberConverter) {
@@ -80,7 +80,7 @@ public final class ColumnConversion {
     }
     return isString(from) || isNumber(from)
         ? text(value)
-        : MysqlFunctions.assign(value, target.type());
+        : MySqlFunctions.assign(value, target.type());
   }
 
   private Expression numericOperand(Expression value) {
@@ -89,21 +89,21 @@ public final class ColumnConversion {
       return WideDecimals.unroundedText(value);
     } else if (isNumber(from)
         || DeclaredType.of(value).filter(DeclaredType::hasMembers).isPresent()) {
-      return MysqlFunctions.number(value);
+      return MySqlFunctions.number(value);
     } else if (from instanceof StringType) {
       return value;
     } else if (from instanceof BinaryType) {
-      return target.is("bit") ? value : MysqlFunctions.number(value);
+      return target.is("bit") ? value : MySqlFunctions.number(value);
     } else if (from instanceof DatetimeType) {
       return target.is("year")
-          ? MysqlFunctions.call("year", List.of(value))
-          : MysqlFunctions.number(value);
+          ? MySqlFunctions.call("year", List.of(value))
+          : MySqlFunctions.number(value);
     }
-    return MysqlFunctions.assign(value, target.type());
+    return MySqlFunctions.assign(value, target.type());
   }
 
   private static Expression text(Expression value) {
-    return MysqlFunctions.assign(value, DataTypes.StringType);
+    return MySqlFunctions.assign(value, DataTypes.StringType);
   }
 
   /** Converts the value of an operand. Both values have the client's Java types, or are null. */

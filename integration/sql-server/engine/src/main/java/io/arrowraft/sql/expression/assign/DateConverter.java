@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.assign;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MysqlDateText;
-import io.arrowraft.sql.expression.runtime.MysqlDates;
+import io.arrowraft.sql.expression.runtime.MySqlDateText;
+import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
@@ -46,7 +46,7 @@ record DateConverter(Target target, ZoneId zone, Set<SqlMode> modes) implements 
     int digits = target.is("date") ? 0 : target.declared().timePrecision();
     LocalDateTime rounded =
         DateTimeUtils.microsToLocalDateTime(
-            MysqlDates.roundDatetime(DateTimeUtils.localDateTimeToMicros(local), digits));
+            MySqlDates.roundDatetime(DateTimeUtils.localDateTimeToMicros(local), digits));
     if (zero ? modes.contains(SqlMode.NO_ZERO_DATE) : !isInRange(rounded)) {
       report(SqlError.OUT_OF_RANGE, zero ? ZeroDates.TEXT : value, adjustments);
       return implicitDefault();
@@ -63,8 +63,8 @@ record DateConverter(Target target, ZoneId zone, Set<SqlMode> modes) implements 
     // The local time of an instant can be ambiguous.
     return parsed instanceof Instant instant
         ? DateTimeUtils.microsToInstant(
-            MysqlDates.roundDatetime(DateTimeUtils.instantToMicros(instant), digits))
-        : MysqlDates.instant(rounded, zone);
+            MySqlDates.roundDatetime(DateTimeUtils.instantToMicros(instant), digits))
+        : MySqlDates.instant(rounded, zone);
   }
 
   private static boolean isInRange(LocalDateTime value) {
@@ -91,7 +91,7 @@ record DateConverter(Target target, ZoneId zone, Set<SqlMode> modes) implements 
   /** Returns null after reporting that the text does not start with a valid date. */
   private Object parse(String text, Adjustments adjustments) {
     try {
-      return MysqlDateText.scanDatetime(text);
+      return MySqlDateText.scanDatetime(text);
     } catch (DateTimeException invalid) {
       Matcher prefix = DATE_PREFIX.matcher(text);
       if (!prefix.lookingAt()) {

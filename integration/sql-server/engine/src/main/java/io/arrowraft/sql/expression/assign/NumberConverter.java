@@ -2,7 +2,7 @@ package io.arrowraft.sql.expression.assign;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -189,8 +189,8 @@ final class NumberConverter implements Converter {
 
   /** Fails in every mode, because MySQL would keep the digits that the stored type lacks. */
   private BigDecimal narrowed(BigDecimal number, DecimalType stored) {
-    BigDecimal rounded = MysqlDecimals.round(number, declared.scale(), RoundingMode.HALF_UP);
-    if (!MysqlDecimals.fits(rounded, stored.precision(), stored.scale())) {
+    BigDecimal rounded = MySqlDecimals.round(number, declared.scale(), RoundingMode.HALF_UP);
+    if (!MySqlDecimals.fits(rounded, stored.precision(), stored.scale())) {
       throw SqlError.OUT_OF_RANGE.exception(
           "Out of range value for column '%s': %s does not fit %s, which stores the type %s. Round the value, or declare a DECIMAL of 38 digits with another scale.",
           target.name(), rounded.toPlainString(), stored.sql(), declared.sql());

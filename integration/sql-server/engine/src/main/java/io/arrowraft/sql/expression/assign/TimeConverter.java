@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.assign;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MysqlDateText;
-import io.arrowraft.sql.expression.runtime.MysqlDates;
+import io.arrowraft.sql.expression.runtime.MySqlDateText;
+import io.arrowraft.sql.expression.runtime.MySqlDates;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -33,12 +33,12 @@ record TimeConverter(Target target) implements Converter {
       micros = Long.signum(micros) * MICROS_MAX;
     }
     return Duration.of(
-        MysqlDates.roundTime(micros, target.declared().timePrecision()), ChronoUnit.MICROS);
+        MySqlDates.roundTime(micros, target.declared().timePrecision()), ChronoUnit.MICROS);
   }
 
   private long parse(String text, Adjustments adjustments) {
     try {
-      return text.isEmpty() ? 0 : MysqlDateText.scanTime(UTF8String.fromString(text));
+      return text.isEmpty() ? 0 : MySqlDateText.scanTime(UTF8String.fromString(text));
     } catch (DateTimeException invalid) {
       Matcher prefix = TIME_PREFIX.matcher(text);
       boolean found = prefix.lookingAt();

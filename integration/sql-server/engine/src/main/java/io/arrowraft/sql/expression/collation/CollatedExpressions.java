@@ -4,7 +4,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ record CollatedExpressions(Derivations collations) {
           .map(
               collation ->
                   CollationCalls.like(like.left(), like.right(), like.escapeChar(), collation))
-          .orElseGet(() -> withMysqlEscapes(like));
+          .orElseGet(() -> withMySqlEscapes(like));
     } else if (method.equals("locate") && node.children().size() == 3) {
       return collations
           .of(list(node.children()).subList(0, 2))
@@ -111,7 +111,7 @@ record CollatedExpressions(Derivations collations) {
       return withOperands(node, 2, CollationCalls::folded);
     } else if (method.equals("collationOf")) {
       return Literal.create(
-          MysqlCollations.nameOf(collations.of(list(node.children()))), DataTypes.StringType);
+          MySqlCollations.nameOf(collations.of(list(node.children()))), DataTypes.StringType);
     } else if (method.equals("compareText")) {
       return withOperands(
           node,
@@ -133,9 +133,9 @@ record CollatedExpressions(Derivations collations) {
   }
 
   /** Folding by code points changes only the escapes. */
-  private static Expression withMysqlEscapes(Like like) {
+  private static Expression withMySqlEscapes(Like like) {
     boolean needed =
-        like.containsTag(MysqlCollations.ESCAPES_ANY_CHARACTER)
+        like.containsTag(MySqlCollations.ESCAPES_ANY_CHARACTER)
             && CollationCalls.isBinaryString(like.right().dataType())
             && !(like.right() instanceof Literal pattern
                 && String.valueOf(pattern.value()).indexOf(like.escapeChar()) < 0);

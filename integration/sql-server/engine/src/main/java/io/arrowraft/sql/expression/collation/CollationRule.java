@@ -5,7 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 
 import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
 import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
@@ -62,13 +62,13 @@ public final class CollationRule {
 
   /** Returns the name of the collation of each column of a query, unless it is a constant's. */
   public static List<Optional<String>> ofColumns(LogicalPlan analyzed) {
-    CollationRule rule = new CollationRule(analyzed, MysqlCollations.BINARY);
+    CollationRule rule = new CollationRule(analyzed, MySqlCollations.BINARY);
     return list(rule.rewrite(analyzed).output()).stream().map(rule.collations::nameOf).toList();
   }
 
   /** Returns a collation that a query applies to its columns, and that Spark does not have. */
   public static Optional<Collation> unknownToSpark(LogicalPlan analyzed) {
-    CollationRule rule = new CollationRule(analyzed, MysqlCollations.BINARY);
+    CollationRule rule = new CollationRule(analyzed, MySqlCollations.BINARY);
     rule.rewrite(analyzed);
     return rule.collations.applied().stream()
         .filter(collation -> collation != Collation.UTF8_LCASE)
@@ -151,8 +151,8 @@ public final class CollationRule {
                     : each));
   }
 
-  /** Removes the calls of {@link MysqlCollations#collate}, once the rule has been applied. */
+  /** Removes the calls of {@link MySqlCollations#collate}, once the rule has been applied. */
   public static Expression withoutCollate(Expression node) {
-    return MysqlCollations.isCollate(node) ? node.children().head() : node;
+    return MySqlCollations.isCollate(node) ? node.children().head() : node;
   }
 }

@@ -6,11 +6,11 @@ import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.correlation.OuterValue;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
-import io.arrowraft.sql.expression.runtime.MysqlJson;
-import io.arrowraft.sql.expression.runtime.MysqlJsonDocuments;
+import io.arrowraft.sql.expression.runtime.MySqlJson;
+import io.arrowraft.sql.expression.runtime.MySqlJsonDocuments;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.TextType;
@@ -66,13 +66,13 @@ final class Derivations {
    * @param name the name of the collation; for a conflict, both names
    */
   private record Derivation(Strength strength, String name) {
-    static final Derivation NONE = new Derivation(Strength.CONSTANT, MysqlCollations.BINARY);
+    static final Derivation NONE = new Derivation(Strength.CONSTANT, MySqlCollations.BINARY);
 
     Derivation merge(Derivation other) {
       if (strength != other.strength || strength == Strength.CONFLICT || name.equals(other.name)) {
         return strength.compareTo(other.strength) >= 0 ? this : other;
       }
-      for (String binary : List.of(MysqlCollations.BINARY, Collation.UTF8MB4_BIN.sqlName())) {
+      for (String binary : List.of(MySqlCollations.BINARY, Collation.UTF8MB4_BIN.sqlName())) {
         if ((strength == Strength.COLUMN
                 || strength == Strength.SYSTEM_COLUMN
                 || strength == Strength.VARIABLE)
@@ -119,7 +119,7 @@ final class Derivations {
           "Illegal mix of collations %s. Add COLLATE to one of the operands.", merged.name);
     }
     boolean ofConnection = merged.strength == Strength.CONSTANT && !inSparkSqlView;
-    Optional<Collation> collation = MysqlCollations.named(ofConnection ? ofConstants : merged.name);
+    Optional<Collation> collation = MySqlCollations.named(ofConnection ? ofConstants : merged.name);
     collation.filter(any -> !inSparkSqlView).ifPresent(applied::add);
     return collation;
   }
@@ -141,7 +141,7 @@ final class Derivations {
         collation.equals(Optional.of(Collation.LATIN1_SWEDISH_CI))
             ? Strength.LATIN1_COLUMN
             : Strength.COLUMN,
-        MysqlCollations.nameOf(collation));
+        MySqlCollations.nameOf(collation));
   }
 
   /** Returns the name of the collation that a string has from columns or from {@code COLLATE}. */
@@ -176,8 +176,8 @@ final class Derivations {
       }
     } else if (node instanceof DataSourceV2Relation || node instanceof LocalRelation) {
       for (Attribute column : list(node.output())) {
-        if (column.metadata().contains(MysqlCollations.PROPERTY)) {
-          String name = column.metadata().getString(MysqlCollations.PROPERTY);
+        if (column.metadata().contains(MySqlCollations.PROPERTY)) {
+          String name = column.metadata().getString(MySqlCollations.PROPERTY);
           columns.put(column.exprId(), new Derivation(Strength.SYSTEM_COLUMN, name));
         }
       }
@@ -231,7 +231,7 @@ final class Derivations {
     if (value instanceof WindowExpression window) {
       return derive(window.windowFunction());
     } else if (isJson(value)) {
-      return new Derivation(Strength.JSON, MysqlCollations.BINARY);
+      return new Derivation(Strength.JSON, MySqlCollations.BINARY);
     } else if (!value.dataType().existsRecursively(CollationCalls::isBinaryString)) {
       return Derivation.NONE;
     } else if (value instanceof Attribute column) {
@@ -244,15 +244,15 @@ final class Derivations {
       return derive(subquery.body());
     } else if (value instanceof ScalarSubquery subquery) {
       return derive(subquery.plan().output().head());
-    } else if (MysqlCollations.isCollate(value)) {
+    } else if (MySqlCollations.isCollate(value)) {
       return new Derivation(
-          MysqlCollations.isVariable(value) ? Strength.VARIABLE : Strength.EXPLICIT,
+          MySqlCollations.isVariable(value) ? Strength.VARIABLE : Strength.EXPLICIT,
           value.children().last().eval(null).toString());
     } else if (value instanceof Cast && value.getTagValue(Cast.USER_SPECIFIED_CAST()).isDefined()) {
       return Derivation.NONE;
     }
     return value instanceof Collate
-        ? new Derivation(Strength.EXPLICIT, MysqlCollations.BINARY)
+        ? new Derivation(Strength.EXPLICIT, MySqlCollations.BINARY)
         : merged(list(value.children()));
   }
 
@@ -260,7 +260,7 @@ final class Derivations {
   private static boolean isJson(Expression value) {
     return value.dataType() instanceof VariantType
         || (value instanceof StaticInvoke call
-            && (call.staticObject() == MysqlJson.class
-                || call.staticObject() == MysqlJsonDocuments.class));
+            && (call.staticObject() == MySqlJson.class
+                || call.staticObject() == MySqlJsonDocuments.class));
   }
 }

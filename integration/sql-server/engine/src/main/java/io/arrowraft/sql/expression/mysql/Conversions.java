@@ -34,13 +34,13 @@ import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MysqlConversions;
-import io.arrowraft.sql.expression.runtime.MysqlDatePatterns;
-import io.arrowraft.sql.expression.runtime.MysqlDateText;
-import io.arrowraft.sql.expression.runtime.MysqlDates;
-import io.arrowraft.sql.expression.runtime.MysqlJson;
-import io.arrowraft.sql.expression.runtime.MysqlNumbers;
-import io.arrowraft.sql.expression.runtime.MysqlStrings;
+import io.arrowraft.sql.expression.runtime.MySqlConversions;
+import io.arrowraft.sql.expression.runtime.MySqlDatePatterns;
+import io.arrowraft.sql.expression.runtime.MySqlDateText;
+import io.arrowraft.sql.expression.runtime.MySqlDates;
+import io.arrowraft.sql.expression.runtime.MySqlJson;
+import io.arrowraft.sql.expression.runtime.MySqlNumbers;
+import io.arrowraft.sql.expression.runtime.MySqlStrings;
 import io.arrowraft.sql.expression.runtime.WideNumbers;
 import io.arrowraft.table.ZeroDates;
 import java.math.RoundingMode;
@@ -92,16 +92,16 @@ final class Conversions {
       return cast(number(value), STRING);
     } else if (isFloating(value)) {
       String method = value.dataType() instanceof FloatType ? "floatText" : "doubleText";
-      return invoke(MysqlNumbers.class, method, STRING, value);
+      return invoke(MySqlNumbers.class, method, STRING, value);
     } else if (isTimestamp(value)) {
       return invoke(
-          MysqlDateText.class, "datetimeText", STRING, datetime(value), shownDigits(value));
+          MySqlDateText.class, "datetimeText", STRING, datetime(value), shownDigits(value));
     } else if (isTime(value)) {
-      return invoke(MysqlDateText.class, "timeText", STRING, value, shownDigits(value));
+      return invoke(MySqlDateText.class, "timeText", STRING, value, shownDigits(value));
     } else if (isJson(value)) {
-      return invoke(MysqlJson.class, "text", STRING, value);
+      return invoke(MySqlJson.class, "text", STRING, value);
     } else if (isBinary(value)) {
-      return invoke(MysqlStrings.class, "decode", STRING, value);
+      return invoke(MySqlStrings.class, "decode", STRING, value);
     }
     return cast(value, STRING);
   }
@@ -131,13 +131,13 @@ final class Conversions {
     } else if (isBinary(value) && isConstant(value) && value.children().isEmpty()) {
       return Decimals.unsigned(
           invoke(
-              MysqlNumbers.class,
+              MySqlNumbers.class,
               "hexadecimalLiteral",
               BIGINT,
               value,
               literal(value.containsTag(DIGITS))));
     } else if (isString(value) || isBinary(value) || isJson(value)) {
-      return lenient(MysqlConversions.class, "toDouble", DOUBLE, numberText(value));
+      return lenient(MySqlConversions.class, "toDouble", DOUBLE, numberText(value));
     } else if (isDateOrTimestamp(value) || isTime(value)) {
       return temporalNumber(value);
     }
@@ -150,7 +150,7 @@ final class Conversions {
     DecimalType type = new DecimalType(DATETIME_DIGITS + scale, scale);
     Expression number =
         invoke(
-            MysqlConversions.class,
+            MySqlConversions.class,
             "temporalNumber",
             type,
             text(value),
@@ -167,7 +167,7 @@ final class Conversions {
     }
     return isString(value) || isJson(value)
         ? lenient(
-            MysqlConversions.class,
+            MySqlConversions.class,
             "toDecimal",
             type,
             numberText(value),
@@ -177,7 +177,7 @@ final class Conversions {
   }
 
   static Expression numberText(Expression value) {
-    return isJson(value) ? invoke(MysqlJson.class, "numberText", STRING, value) : text(value);
+    return isJson(value) ? invoke(MySqlJson.class, "numberText", STRING, value) : text(value);
   }
 
   static Expression real(Expression value) {
@@ -198,7 +198,7 @@ final class Conversions {
   static Expression integer(Expression given, boolean unsigned) {
     Expression value = DeclaredColumns.numberedChoice(given);
     if (isString(value)) {
-      return lenient(MysqlConversions.class, "toBits", BIGINT, value);
+      return lenient(MySqlConversions.class, "toBits", BIGINT, value);
     } else if (isJson(value)) {
       return rounded(value);
     }
@@ -207,10 +207,10 @@ final class Conversions {
             ? WideDecimals.toInteger(value, RoundingMode.HALF_UP)
             : number(value);
     if (isFloating(number)) {
-      return invoke(MysqlConversions.class, "nearestLong", BIGINT, number);
+      return invoke(MySqlConversions.class, "nearestLong", BIGINT, number);
     }
     return isDecimal(number) && Decimals.integerDigits(number) > BIGINT_DIGITS
-        ? lenient(MysqlConversions.class, "nearestBits", BIGINT, number, literal(unsigned))
+        ? lenient(MySqlConversions.class, "nearestBits", BIGINT, number, literal(unsigned))
         : cast(rounded(number), BIGINT);
   }
 
@@ -218,7 +218,7 @@ final class Conversions {
     if (isString(value)) {
       return value;
     } else if (isJson(value)) {
-      return invoke(MysqlJson.class, "integer", BIGINT, value);
+      return invoke(MySqlJson.class, "integer", BIGINT, value);
     } else if (isInteger(value)) {
       return value;
     }
@@ -243,7 +243,7 @@ final class Conversions {
       return castDate(value, DATETIME);
     } else if (isTime(value)) {
       Expression today = new CurrentDate(Option.apply(sessionZone()));
-      return invoke(MysqlDates.class, "onDay", DATETIME, today, value);
+      return invoke(MySqlDates.class, "onDay", DATETIME, today, value);
     }
     return parsedDatetime("toDatetime", value, DATETIME);
   }
@@ -254,7 +254,7 @@ final class Conversions {
    */
   static Expression parsedDatetime(String method, Expression value, DataType type) {
     return lenient(
-        MysqlConversions.class,
+        MySqlConversions.class,
         method,
         type,
         unquoted(value),
@@ -270,19 +270,19 @@ final class Conversions {
     if (isUntyped(value) || value.dataType() instanceof DayTimeIntervalType) {
       return cast(value, TIME);
     } else if (isDateOrTimestamp(value)) {
-      return invoke(MysqlDates.class, "timeOfDay", TIME, datetime(value));
+      return invoke(MySqlDates.class, "timeOfDay", TIME, datetime(value));
     }
-    return lenient(MysqlConversions.class, "toTime", TIME, unquoted(value));
+    return lenient(MySqlConversions.class, "toTime", TIME, unquoted(value));
   }
 
   private static Expression unquoted(Expression value) {
-    return isJson(value) ? invoke(MysqlJson.class, "unquote", STRING, value) : text(value);
+    return isJson(value) ? invoke(MySqlJson.class, "unquote", STRING, value) : text(value);
   }
 
   /** Converts to a JSON document. A string is parsed. */
   static Expression jsonDocument(Expression value) {
     return isString(value) || isBinary(value)
-        ? invoke(MysqlJson.class, "parse", JSON, text(value))
+        ? invoke(MySqlJson.class, "parse", JSON, text(value))
         : jsonValue(value);
   }
 
@@ -292,7 +292,7 @@ final class Conversions {
       return new ToVariantObject(value);
     } else if (isTimestamp(value)) {
       Expression format = literal("%Y-%m-%d %H:%i:%s.%f");
-      return cast(invoke(MysqlDatePatterns.class, "format", STRING, datetime(value), format), JSON);
+      return cast(invoke(MySqlDatePatterns.class, "format", STRING, datetime(value), format), JSON);
     }
     return cast(isDate(value) || isTime(value) || isBinary(value) ? text(value) : value, JSON);
   }
@@ -307,7 +307,7 @@ final class Conversions {
           "A value of type %s cannot be converted to %s.", value.dataType().sql(), type.sql());
     } else if (isBoolean(target)) {
       Expression source = isBinary(value) ? number(value) : value;
-      return invoke(MysqlNumbers.class, "parseBoolean", BOOLEAN, numberText(source));
+      return invoke(MySqlNumbers.class, "parseBoolean", BOOLEAN, numberText(source));
     } else if (isNumber(target)) {
       return cast(toNumber(value, target), type);
     } else if (isString(target)) {
@@ -319,7 +319,7 @@ final class Conversions {
     } else if (isTimestamp(target)) {
       return type instanceof TimestampType && !isDateOrTimestamp(value)
           ? invoke(
-              MysqlDateText.class, "parseInstant", type, unquoted(value), literal(sessionZone()))
+              MySqlDateText.class, "parseInstant", type, unquoted(value), literal(sessionZone()))
           : castDate(datetime(value), type);
     } else if (isTime(target)) {
       return time(value);
@@ -330,13 +330,13 @@ final class Conversions {
   private static Expression toNumber(Expression value, Expression target) {
     if (isInteger(target)) {
       return isString(value)
-          ? invoke(MysqlNumbers.class, "parseRounded", BIGINT, value)
+          ? invoke(MySqlNumbers.class, "parseRounded", BIGINT, value)
           : rounded(value);
     } else if (isDecimal(target)) {
       return isString(value) || isJson(value) ? numberText(value) : number(value);
     }
     return target.dataType() instanceof FloatType
-        ? invoke(MysqlNumbers.class, "toFloat", DataTypes.FloatType, real(value))
+        ? invoke(MySqlNumbers.class, "toFloat", DataTypes.FloatType, real(value))
         : real(value);
   }
 

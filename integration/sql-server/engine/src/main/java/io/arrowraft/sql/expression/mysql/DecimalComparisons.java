@@ -7,7 +7,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
 import static io.arrowraft.sql.expression.mysql.Terms.isUntyped;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 
-import io.arrowraft.sql.expression.mysql.MysqlComparisons.Operator;
+import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
 import io.arrowraft.sql.expression.runtime.WideNumbers;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.And;

@@ -13,8 +13,8 @@ import static io.arrowraft.sql.expression.mysql.Terms.literal;
 import static io.arrowraft.sql.expression.mysql.Terms.severity;
 import static io.arrowraft.sql.expression.mysql.WideDecimals.digits;
 
-import io.arrowraft.sql.expression.runtime.MysqlOperators;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.sql.expression.runtime.MySqlOperators;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.stream.Stream;
@@ -112,9 +112,9 @@ final class DecimalOperators {
 
   static Expression multiply(Expression left, Expression right) {
     List<Expression> operands = List.of(left, right);
-    int shown = Math.min(scale(left) + scale(right), MysqlDecimals.SCALE_MAX);
+    int shown = Math.min(scale(left) + scale(right), MySqlDecimals.SCALE_MAX);
     int used = usedScale(left) + usedScale(right);
-    if (used <= MysqlDecimals.SCALE_MAX
+    if (used <= MySqlDecimals.SCALE_MAX
         && !needsWide(operands, integerDigits(left) + integerDigits(right), used)) {
       return Decimals.shown(inSpark(Multiply::new, left, right), shown);
     }
@@ -124,8 +124,8 @@ final class DecimalOperators {
   }
 
   static Expression divide(Expression dividend, Expression divisor) {
-    int shown = Math.min(scale(dividend) + MysqlDecimals.QUOTIENT_DIGITS, MysqlDecimals.SCALE_MAX);
-    int computed = MysqlDecimals.quotientScale(scale(precise(dividend)), scale(precise(divisor)));
+    int shown = Math.min(scale(dividend) + MySqlDecimals.QUOTIENT_DIGITS, MySqlDecimals.SCALE_MAX);
+    int computed = MySqlDecimals.quotientScale(scale(precise(dividend)), scale(precise(divisor)));
     return needsWide(
             List.of(dividend, divisor), integerDigits(dividend) + usedScale(divisor), computed)
         ? WideDecimals.of(wideDivision("divide", dividend, divisor), shown, computed)
@@ -152,7 +152,7 @@ final class DecimalOperators {
             inSpark(
                 Remainder::new,
                 dividend,
-                MysqlArithmetic.divisor(Decimals.decimal(precise(divisor)))),
+                MySqlArithmetic.divisor(Decimals.decimal(precise(divisor)))),
             operands);
   }
 
@@ -180,7 +180,7 @@ final class DecimalOperators {
     int precision =
         Math.min(PRECISION_MAX, integerDigits(dividend) + usedScale(divisor) + 2 + scale);
     return invoke(
-        MysqlOperators.class,
+        MySqlOperators.class,
         "quotient",
         new DecimalType(precision, scale),
         Decimals.decimal(dividend),

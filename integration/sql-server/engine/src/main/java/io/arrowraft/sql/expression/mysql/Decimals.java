@@ -10,7 +10,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.literal;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.runtime.MysqlOperators;
+import io.arrowraft.sql.expression.runtime.MySqlOperators;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -138,7 +138,7 @@ final class Decimals {
 
   /** Reads 64 bits as a BIGINT UNSIGNED. */
   static Expression unsigned(Expression bits) {
-    return invoke(MysqlOperators.class, TO_UNSIGNED, UNSIGNED, bits);
+    return invoke(MySqlOperators.class, TO_UNSIGNED, UNSIGNED, bits);
   }
 
   /** Returns the 64 bits of a BIGINT UNSIGNED, or null if the value has another type. */
@@ -163,7 +163,7 @@ final class Decimals {
   /** Converts a decimal without a fraction to a signed or unsigned BIGINT, or fails. */
   static Expression checked(Expression integer, boolean unsigned) {
     Expression bits =
-        invoke(MysqlOperators.class, "checkedBits", BIGINT, integer, literal(unsigned));
+        invoke(MySqlOperators.class, "checkedBits", BIGINT, integer, literal(unsigned));
     return unsigned ? unsigned(bits) : bits;
   }
 }

@@ -19,9 +19,9 @@ import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.runtime.DeclaredValues;
-import io.arrowraft.sql.expression.runtime.MysqlOperators;
+import io.arrowraft.sql.expression.runtime.MySqlOperators;
 import io.arrowraft.table.ZeroDates;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -142,7 +142,7 @@ final class DeclaredColumns {
       return Optional.of(UNSIGNED);
     } else if (Decimals.scale(value) > Decimals.typeScale(value)) {
       return Optional.of(
-          DeclaredType.named("decimal", MysqlDecimals.PRECISION_MAX, Decimals.scale(value)));
+          DeclaredType.named("decimal", MySqlDecimals.PRECISION_MAX, Decimals.scale(value)));
     }
     OptionalInt digits =
         isTimestamp(value) || isTime(value) ? FractionDigits.of(value) : OptionalInt.empty();
@@ -229,7 +229,7 @@ final class DeclaredColumns {
 
   /** Makes a BIGINT unsigned. It fails if it is negative. */
   static Expression nonNegative(Expression value) {
-    return invoke(MysqlOperators.class, NON_NEGATIVE, BIGINT, value);
+    return invoke(MySqlOperators.class, NON_NEGATIVE, BIGINT, value);
   }
 
   /** Casts between dates and timestamps. A zero date remains one in every time zone. */

@@ -66,12 +66,12 @@ public final class DialectRules {
     FunctionTable table = new FunctionTable(functions);
     table.defineInternal("assign", 2, 2, a -> convert(a.get(0), a.get(1).dataType()));
     if (mysql) {
-      MysqlComparisons.define(table);
-      MysqlArithmetic.define(table);
-      MysqlCasts.define(table);
-      MysqlStringFunctions.define(table);
-      MysqlDateFunctions.define(table);
-      MysqlJsonFunctions.define(table);
+      MySqlComparisons.define(table);
+      MySqlArithmetic.define(table);
+      MySqlCasts.define(table);
+      MySqlStringFunctions.define(table);
+      MySqlDateFunctions.define(table);
+      MySqlJsonFunctions.define(table);
     }
     ConstantCall.install(functions);
   }

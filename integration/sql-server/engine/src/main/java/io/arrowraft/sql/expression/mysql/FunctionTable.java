@@ -8,8 +8,8 @@ import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
-import io.arrowraft.sql.expression.runtime.MysqlEncodings;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
+import io.arrowraft.sql.expression.runtime.MySqlEncodings;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -125,17 +125,17 @@ final class FunctionTable {
               body.apply(
                   new CallArguments(call.function(), call.from(0, FunctionTable::byteCharacters)));
           return Terms.isString(result)
-              ? Terms.invoke(MysqlEncodings.class, "characterBytes", Terms.BINARY, result)
+              ? Terms.invoke(MySqlEncodings.class, "characterBytes", Terms.BINARY, result)
               : result;
         });
   }
 
   private static Expression byteCharacters(Expression value) {
     return isBinary(value) || Terms.isString(value) || Terms.isJson(value)
-        ? MysqlCollations.collate(
+        ? MySqlCollations.collate(
             Terms.invoke(
-                MysqlEncodings.class, "byteCharacters", Terms.STRING, Conversions.bytes(value)),
-            MysqlCollations.BINARY)
+                MySqlEncodings.class, "byteCharacters", Terms.STRING, Conversions.bytes(value)),
+            MySqlCollations.BINARY)
         : value;
   }
 

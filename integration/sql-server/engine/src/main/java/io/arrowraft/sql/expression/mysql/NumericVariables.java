@@ -11,7 +11,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 
 import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.expression.runtime.MysqlConversions;
+import io.arrowraft.sql.expression.runtime.MySqlConversions;
 import io.arrowraft.sql.expression.runtime.VariableValues;
 import io.arrowraft.sql.expression.runtime.WideNumbers;
 import java.util.function.UnaryOperator;
@@ -87,7 +87,7 @@ public final class NumericVariables {
   static Expression real(Expression value) {
     return isRead(value)
         ? invoke(
-            MysqlConversions.class,
+            MySqlConversions.class,
             "toDouble",
             DOUBLE,
             call(value).arguments().head(),

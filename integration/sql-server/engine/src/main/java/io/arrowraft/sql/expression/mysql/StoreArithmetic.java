@@ -9,7 +9,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.expression.runtime.MysqlOperators;
+import io.arrowraft.sql.expression.runtime.MySqlOperators;
 import org.apache.spark.sql.catalyst.expressions.Add;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -40,7 +40,7 @@ public final class StoreArithmetic {
   /** Rewrites one node, whose children have been rewritten. */
   public static Expression rewrite(Expression node) {
     if (!(node instanceof StaticInvoke call)
-        || call.staticObject() != MysqlOperators.class
+        || call.staticObject() != MySqlOperators.class
         || call.foldable()
         || !call.deterministic()
         || SubqueryExpression.hasSubquery(call)

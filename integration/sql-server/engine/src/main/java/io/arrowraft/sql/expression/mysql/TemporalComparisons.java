@@ -12,7 +12,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.isTime;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.expression.mysql.MysqlComparisons.Operator;
+import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
 import io.arrowraft.sql.expression.runtime.ComparedTimes;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Expression;

@@ -16,7 +16,7 @@ import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.runtime.WideNumbers;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
@@ -74,7 +74,7 @@ public final class WideDecimals {
 
   /** Creates the {@code DECIMAL(65,30)} that MySQL uses for variables and placeholders. */
   static Expression ofUnknownScale(Expression digits) {
-    return of(digits, MysqlDecimals.SCALE_MAX, USUAL_SCALE);
+    return of(digits, MySqlDecimals.SCALE_MAX, USUAL_SCALE);
   }
 
   /** Reads a string as a decimal instead of a double. */
@@ -195,7 +195,7 @@ public final class WideDecimals {
 
   /** A decimal variable, which is not deterministic, is shown with the scale of its value. */
   private static Expression shownDigits(Expression decimal) {
-    boolean padded = decimal.deterministic() || scale(decimal) < MysqlDecimals.SCALE_MAX;
+    boolean padded = decimal.deterministic() || scale(decimal) < MySqlDecimals.SCALE_MAX;
     return call("shown", digits(decimal), literal(scale(decimal)), literal(padded));
   }
 

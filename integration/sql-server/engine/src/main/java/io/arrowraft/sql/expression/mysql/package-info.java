@@ -3,7 +3,7 @@
  *
  * <p>Many names and operators are valid in both MySQL and Spark SQL, but return different values.
  * In MySQL's dialect each of them has MySQL's meaning, fails, or is listed in the manual page
- * {@code mysql-differences.md}. The binder calls {@link io.arrowraft.sql.expression.mysql.MysqlFunctions}
+ * {@code mysql-differences.md}. The binder calls {@link io.arrowraft.sql.expression.mysql.MySqlFunctions}
  * for each operator and function, once the types of its arguments are known. The {@code
  * FunctionTable} returns the final expression: {@code mysql$=(a, 1)} becomes {@code a = true} if
  * {@code a} is a boolean. Read {@code Conversions} and {@code Decimals} next.
@@ -16,7 +16,7 @@
  *   <li>A comparison of a column with a constant converts the constant wherever that gives the same
  *       result, so that the comparison can use a key.
  *   <li>An invalid value or a division by zero adds a warning or fails. The plan contains the
- *       choice, which {@code MysqlFunctions.setModes} makes for each statement.
+ *       choice, which {@code MySqlFunctions.setModes} makes for each statement.
  * </ol>
  *
  * <p>All classes are stateless or immutable. They read the time zone and the modes from the {@code

@@ -12,7 +12,7 @@ import org.apache.spark.unsafe.types.UTF8String;
 
 /** Converts the strings that are compared with a time, a date or a year. No result is NULL. */
 public final class ComparedTimes {
-  /** MySQL reads more forms than {@link MysqlDateText}, such as ':30' and '2024/1/2 9.30'. */
+  /** MySQL reads more forms than {@link MySqlDateText}, such as ':30' and '2024/1/2 9.30'. */
   private static final Pattern POSSIBLE_TIME = Pattern.compile("\\s*+(-?+[:.]|(\\d++\\D++){3})\\d");
 
   private static final Pattern ZERO = Pattern.compile("\\s*+0++\\s*+");
@@ -28,7 +28,7 @@ public final class ComparedTimes {
   public static long timeOr(UTF8String text, int digits, long substitute, int severity) {
     OptionalLong time = parse(text);
     if (time.isPresent()) {
-      return MysqlDates.roundTime(time.getAsLong(), digits);
+      return MySqlDates.roundTime(time.getAsLong(), digits);
     } else if (POSSIBLE_TIME.matcher(text.toString()).lookingAt()) {
       throw invalid(text);
     } else if (!text.toString().isBlank()) {
@@ -41,13 +41,13 @@ public final class ComparedTimes {
   public static long timeBound(UTF8String text, int digits) {
     return text.toString().isBlank()
         ? 0
-        : MysqlDates.roundTime(parse(text).orElseThrow(() -> invalid(text)), digits);
+        : MySqlDates.roundTime(parse(text).orElseThrow(() -> invalid(text)), digits);
   }
 
   private static OptionalLong parse(UTF8String text) {
     try {
-      long time = MysqlDateText.scanTime(text);
-      return Math.abs(time) <= MysqlDates.TIME_MAX ? OptionalLong.of(time) : OptionalLong.empty();
+      long time = MySqlDateText.scanTime(text);
+      return Math.abs(time) <= MySqlDates.TIME_MAX ? OptionalLong.of(time) : OptionalLong.empty();
     } catch (DateTimeException invalid) {
       return OptionalLong.empty();
     }
@@ -55,14 +55,14 @@ public final class ComparedTimes {
 
   private static SqlException invalid(UTF8String text) {
     return SqlError.INVALID_COMPARED_DATE.exception(
-        "Incorrect TIME value: '%s'. Use the form hh:mm:ss.", MysqlStrings.excerpt(text));
+        "Incorrect TIME value: '%s'. Use the form hh:mm:ss.", MySqlStrings.excerpt(text));
   }
 
-  /** Like {@link MysqlConversions#toDatetime}, but an invalid string is the zero date. */
+  /** Like {@link MySqlConversions#toDatetime}, but an invalid string is the zero date. */
   public static long datetimeOrZero(
       UTF8String text, UTF8String zone, boolean instant, int severity) {
     return Objects.requireNonNullElse(
-        MysqlConversions.toDatetime(text, zone, instant, severity), ZeroDates.MICROS);
+        MySqlConversions.toDatetime(text, zone, instant, severity), ZeroDates.MICROS);
   }
 
   /** Returns whether a string stands for the year 2000, as '0' and '00' do, but not '0000'. */

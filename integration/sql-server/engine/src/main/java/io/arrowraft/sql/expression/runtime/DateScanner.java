@@ -66,7 +66,7 @@ final class DateScanner {
   long fraction() {
     int length = digits();
     long tenths = 0;
-    for (int i = 0; i <= MysqlDates.FRACTION_DIGITS; i++) {
+    for (int i = 0; i <= MySqlDates.FRACTION_DIGITS; i++) {
       tenths = tenths * 10 + (i < length ? text.charAt(position + i) - '0' : 0);
     }
     position += length;

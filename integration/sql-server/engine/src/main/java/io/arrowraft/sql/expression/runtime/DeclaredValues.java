@@ -25,11 +25,11 @@ public final class DeclaredValues {
     if (number instanceof Decimal decimal) {
       return display.format(decimal.toPlainString());
     } else if (number instanceof Float single && display.scale() < 0) {
-      return display.format(MysqlNumbers.floatText(single).toString());
+      return display.format(MySqlNumbers.floatText(single).toString());
     }
     boolean floating = number instanceof Float || number instanceof Double;
     return display.format(
-        (floating ? MysqlNumbers.doubleText(((Number) number).doubleValue()) : number).toString());
+        (floating ? MySqlNumbers.doubleText(((Number) number).doubleValue()) : number).toString());
   }
 
   /** Implements {@link NumberDisplay}. */

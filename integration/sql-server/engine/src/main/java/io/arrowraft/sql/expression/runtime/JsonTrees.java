@@ -83,7 +83,7 @@ final class JsonTrees {
   }
 
   static VariantVal variant(JsonNode node) {
-    return MysqlJson.parse(UTF8String.fromString(node.toString()));
+    return MySqlJson.parse(UTF8String.fromString(node.toString()));
   }
 
   /** Copies parts of a document into an array, or the only part into a separate document. */
@@ -127,8 +127,8 @@ final class JsonTrees {
       case LONG -> NODES.numberNode(value.getLong());
       case DECIMAL ->
           DecimalNode.valueOf(VariantUtil.getDecimalWithOriginalScale(value.getValue(), 0));
-      case DOUBLE -> NODES.numberNode(MysqlNumbers.finite(value.getDouble()));
-      case FLOAT -> NODES.numberNode(MysqlNumbers.finite(value.getFloat()));
+      case DOUBLE -> NODES.numberNode(MySqlNumbers.finite(value.getDouble()));
+      case FLOAT -> NODES.numberNode(MySqlNumbers.finite(value.getFloat()));
       case STRING -> NODES.textNode(value.getString());
       case DATE, TIMESTAMP, TIMESTAMP_NTZ, BINARY, UUID -> {
         String quoted = value.toJson(ZoneOffset.UTC);

@@ -53,6 +53,6 @@ public final class VariableValues {
   private static SqlException changedType(UTF8String text, UTF8String variable, String type) {
     return SqlError.INVALID_VALUE.exception(
         "The variable %s was %s when the statement started, but now has the value '%s'. Before the statement, set it to a value of the new type, such as 0.0 or ''.",
-        variable, type, MysqlStrings.excerpt(text));
+        variable, type, MySqlStrings.excerpt(text));
   }
 }

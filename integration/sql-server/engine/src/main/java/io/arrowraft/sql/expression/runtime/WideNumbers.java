@@ -3,7 +3,7 @@ package io.arrowraft.sql.expression.runtime;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -34,48 +34,48 @@ public final class WideNumbers {
   }
 
   static byte[] encode(BigDecimal number) {
-    return computed(() -> MysqlDecimals.limited(number));
+    return computed(() -> MySqlDecimals.limited(number));
   }
 
   private static byte[] computed(Supplier<BigDecimal> result) {
     try {
       return result.get().toPlainString().getBytes(US_ASCII);
     } catch (ArithmeticException overflow) {
-      throw MysqlOperators.overflow(overflow.getMessage(), "DECIMAL");
+      throw MySqlOperators.overflow(overflow.getMessage(), "DECIMAL");
     }
   }
 
   public static byte[] ofDecimal(Decimal value, int scale) {
-    return encode(MysqlDecimals.padded(value.toJavaBigDecimal(), scale));
+    return encode(MySqlDecimals.padded(value.toJavaBigDecimal(), scale));
   }
 
   public static byte[] ofText(UTF8String text, int severity) {
-    return encode(MysqlConversions.prefix(text, "DECIMAL", severity));
+    return encode(MySqlConversions.prefix(text, "DECIMAL", severity));
   }
 
   public static byte[] add(byte[] left, byte[] right) {
-    return computed(() -> MysqlDecimals.add(decode(left), decode(right)));
+    return computed(() -> MySqlDecimals.add(decode(left), decode(right)));
   }
 
   public static byte[] subtract(byte[] left, byte[] right) {
-    return computed(() -> MysqlDecimals.subtract(decode(left), decode(right)));
+    return computed(() -> MySqlDecimals.subtract(decode(left), decode(right)));
   }
 
   public static byte[] multiply(byte[] left, byte[] right) {
-    return computed(() -> MysqlDecimals.multiply(decode(left), decode(right)));
+    return computed(() -> MySqlDecimals.multiply(decode(left), decode(right)));
   }
 
   public static byte[] divide(byte[] left, byte[] right) {
-    return computed(() -> MysqlDecimals.divide(decode(left), decode(right)));
+    return computed(() -> MySqlDecimals.divide(decode(left), decode(right)));
   }
 
   public static byte[] remainder(byte[] left, byte[] right) {
-    return computed(() -> MysqlDecimals.remainder(decode(left), decode(right)));
+    return computed(() -> MySqlDecimals.remainder(decode(left), decode(right)));
   }
 
   /** Returns NULL for zero. */
   public static byte[] divisor(byte[] number, int severity) {
-    return MysqlOperators.unlessZero(number, decode(number).signum() == 0, severity);
+    return MySqlOperators.unlessZero(number, decode(number).signum() == 0, severity);
   }
 
   public static byte[] greatest(byte[] left, byte[] right) {
@@ -97,13 +97,13 @@ public final class WideNumbers {
   /** Rounds with the {@link RoundingMode} of a name. */
   public static byte[] round(byte[] number, long digits, UTF8String mode) {
     return encode(
-        MysqlDecimals.round(decode(number), digits, RoundingMode.valueOf(mode.toString())));
+        MySqlDecimals.round(decode(number), digits, RoundingMode.valueOf(mode.toString())));
   }
 
   /** Implements {@code CAST(... AS DECIMAL(precision, scale))}. */
   public static byte[] cast(byte[] number, int precision, int scale) {
     BigDecimal rounded = decode(number).setScale(scale, RoundingMode.HALF_UP);
-    if (!MysqlDecimals.fits(rounded, precision, scale)) {
+    if (!MySqlDecimals.fits(rounded, precision, scale)) {
       throw SqlError.OUT_OF_RANGE.exception(
           "The value %s is out of range for DECIMAL(%d, %d).",
           rounded.toPlainString(), precision, scale);
@@ -122,7 +122,7 @@ public final class WideNumbers {
 
   /** Rounds to a scale, and optionally pads to it. */
   public static byte[] shown(byte[] number, int scale, boolean padded) {
-    BigDecimal rounded = MysqlDecimals.round(decode(number), scale, RoundingMode.HALF_UP);
+    BigDecimal rounded = MySqlDecimals.round(decode(number), scale, RoundingMode.HALF_UP);
     return encode(padded ? rounded.setScale(scale) : rounded);
   }
 
@@ -133,12 +133,12 @@ public final class WideNumbers {
 
   /** Converts to 38 digits, and fails unless the digits that MySQL shows are kept. */
   public static Decimal narrow(byte[] number, int shownScale, int typeScale) {
-    return exact(MysqlDecimals.round(decode(number), shownScale, RoundingMode.HALF_UP), typeScale);
+    return exact(MySqlDecimals.round(decode(number), shownScale, RoundingMode.HALF_UP), typeScale);
   }
 
   /** Converts to 38 digits with a scale, and fails if that would change the value. */
   public static Decimal exact(BigDecimal value, int scale) {
-    if (!MysqlDecimals.fits(value, PRECISION, scale)) {
+    if (!MySqlDecimals.fits(value, PRECISION, scale)) {
       throw SqlError.NUMERIC_OVERFLOW.exception(
           "DECIMAL value is out of range: %s does not fit DECIMAL(%d,%d). Apply ROUND to the expression, or cast it to DOUBLE.",
           value.toPlainString(), PRECISION, scale);
@@ -161,12 +161,12 @@ public final class WideNumbers {
             .toJavaBigDecimal()
             .add(high.toJavaBigDecimal().movePointLeft(PART_DIGITS))
             .add(low.toJavaBigDecimal().movePointLeft(2 * PART_DIGITS));
-    return encode(MysqlDecimals.padded(sum.stripTrailingZeros(), scale));
+    return encode(MySqlDecimals.padded(sum.stripTrailingZeros(), scale));
   }
 
   /** Returns a value of a type such that no other value of it is between that one and a number. */
   public static Decimal adjacent(byte[] number, int precision, int scale) {
-    BigDecimal largest = MysqlConversions.largest(precision, scale);
+    BigDecimal largest = MySqlConversions.largest(precision, scale);
     BigDecimal truncated = decode(number).setScale(scale, RoundingMode.DOWN);
     return Decimal.apply(truncated.min(largest).max(largest.negate()), precision, scale);
   }

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.parser.text;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Optional;
@@ -56,15 +56,15 @@ public record SqlValue(Object value, DataType type, Optional<String> collation) 
    */
   public static SqlValue ofDecimal(BigDecimal exact) {
     int scale =
-        Math.max(0, Math.min(exact.scale(), DIGITS_MAX - MysqlDecimals.integerDigits(exact)));
+        Math.max(0, Math.min(exact.scale(), DIGITS_MAX - MySqlDecimals.integerDigits(exact)));
     BigDecimal value =
-        MysqlDecimals.round(exact, Math.max(scale, MysqlDecimals.SCALE_MAX), RoundingMode.HALF_UP);
-    if (!MysqlDecimals.fits(value, DIGITS_MAX, scale)) {
+        MySqlDecimals.round(exact, Math.max(scale, MySqlDecimals.SCALE_MAX), RoundingMode.HALF_UP);
+    if (!MySqlDecimals.fits(value, DIGITS_MAX, scale)) {
       throw SqlError.NUMERIC_OVERFLOW.exception(
           "A variable cannot hold %s, which has more than 38 digits. Apply ROUND to the value.",
           value.toPlainString());
     }
-    int precision = Math.max(1, MysqlDecimals.integerDigits(value) + scale);
+    int precision = Math.max(1, MySqlDecimals.integerDigits(value) + scale);
     return new SqlValue(
         Decimal.apply(value.setScale(scale), precision, scale), new DecimalType(precision, scale));
   }

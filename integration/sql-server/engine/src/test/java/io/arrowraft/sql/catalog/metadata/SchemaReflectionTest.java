@@ -145,7 +145,7 @@ class SchemaReflectionTest {
   }
 
   @Test
-  void labelsColumnsAsMysqlDoes() {
+  void labelsColumnsAsMySqlDoes() {
     assertThat(
             labels(
                 "SELECT table_name, t.Engine, version AS version FROM information_schema.tables t LIMIT 0"))

@@ -163,7 +163,7 @@ class ViewsIT {
   }
 
   @Test
-  void sparkReturnsTheRowsOfAMysqlViewOrRejectsIt() {
+  void sparkReturnsTheRowsOfAMySqlViewOrRejectsIt() {
     createOrders();
     SparkSession spark = application();
     SoftAssertions views = new SoftAssertions();

@@ -9,7 +9,7 @@ import io.arrowraft.table.collation.Collation;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the routes on collated columns. {@code MysqlCollationsIT} compares the same statements
+ * Compares the routes on collated columns. {@code MySqlCollationsIT} compares the same statements
  * with MySQL.
  */
 class CollatedRoutesIT {

@@ -116,7 +116,7 @@ class RouteDifferentialIT {
     return LongStream.range(2, 8);
   }
 
-  private static String forMysql(String sql) {
+  private static String forMySql(String sql) {
     // MySQL's BOOLEAN is a TINYINT, which Spark's dialect does not accept as a condition.
     return sql.replace("TIMESTAMP_NTZ '", "TIMESTAMP '")
         .replace(" BOOLEAN", sql.startsWith("CREATE") ? " BIT(1)" : " BOOLEAN");
@@ -142,12 +142,12 @@ class RouteDifferentialIT {
     RouteComparison comparison = new RouteComparison();
     try (TestSession mysql = SqlFixture.session();
         TestSession spark = SqlFixture.session(mysql.engine(), Dialect.SPARK, mysql.namespace())) {
-      tables.forEach(table -> table.statements().forEach(sql -> mysql.run(forMysql(sql))));
+      tables.forEach(table -> table.statements().forEach(sql -> mysql.run(forMySql(sql))));
       RouteComparison.split(mysql, tables.get(0).name(), 2, 30);
       for (int i = 0; i < count; i++) {
         GeneratedQueries.Query query = queries.next();
-        if (i % 2 == 0 && isValid(mysql, forMysql(query.sql()))) {
-          comparison.compare(mysql, forMysql(query.sql()), query.ordered());
+        if (i % 2 == 0 && isValid(mysql, forMySql(query.sql()))) {
+          comparison.compare(mysql, forMySql(query.sql()), query.ordered());
         } else {
           comparison.compare(spark, query.sql(), query.ordered());
         }
@@ -175,16 +175,16 @@ class RouteDifferentialIT {
             "SELECT id FROM %s WHERE c0 = 1 AND k = 1 ORDER BY id");
     RouteComparison comparison = new RouteComparison(Route.COPROCESSOR, Route.LOCAL);
     try (TestSession session = SqlFixture.session()) {
-      tables.forEach(table -> table.statements().forEach(sql -> session.run(forMysql(sql))));
+      tables.forEach(table -> table.statements().forEach(sql -> session.run(forMySql(sql))));
       RouteComparison.split(session, tables.get(0).name(), 2, 30);
       session.run("BEGIN", "SAVEPOINT s");
       for (int i = 0; i < count; i++) {
         session.run("SET arrowraft_dialect = 'mysql'");
-        Stream.generate(writes::next).limit(3).forEach(sql -> session.run(forMysql(sql)));
+        Stream.generate(writes::next).limit(3).forEach(sql -> session.run(forMySql(sql)));
         GeneratedQueries.Query query = queries.next();
-        boolean mysql = i % 2 == 0 && isValid(session, forMysql(query.sql()));
+        boolean mysql = i % 2 == 0 && isValid(session, forMySql(query.sql()));
         session.run("SET arrowraft_dialect = '" + (mysql ? "mysql" : "spark") + "'");
-        comparison.compare(session, mysql ? forMysql(query.sql()) : query.sql(), query.ordered());
+        comparison.compare(session, mysql ? forMySql(query.sql()) : query.sql(), query.ordered());
         comparison.compare(
             session,
             byKey.get(i % byKey.size()).formatted(GeneratedTables.pick(random, tables).name()),

@@ -189,7 +189,7 @@ final class InsertTest extends WriteFixture {
   }
 
   @Test
-  void upsertCountsAsMysqlAndSeesEarlierRowsOfTheStatement() {
+  void upsertCountsAsMySqlAndSeesEarlierRowsOfTheStatement() {
     sql.run("CREATE TABLE t (id INT PRIMARY KEY, u CHAR(1) UNIQUE, n INT, m INT)");
     String add = " ON DUPLICATE KEY UPDATE n = n + VALUES(n), m = n * 10";
     assertCounts("INSERT INTO t VALUES (1, 'a', 1, 0), (1, 'b', 2, 0), (2, 'a', 4, 0)" + add, 5, 5);

@@ -77,7 +77,7 @@ final class UpdateAndDeleteTest extends WriteFixture {
   }
 
   @Test
-  void evaluatesAssignmentsFromLeftToRightOnlyInMysqlsDialect() {
+  void evaluatesAssignmentsFromLeftToRightOnlyInMySqlsDialect() {
     sql.run("UPDATE t SET a = a + 1, b = a, a = a * 2 WHERE id = 1");
     sql.run("UPDATE t SET a = rand() * 1e9, b = a WHERE id = 3");
     try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {

@@ -251,7 +251,7 @@ class CollationsTest {
   }
 
   @Test
-  void expressionsDeriveTheirCollationsAsInMysql() {
+  void expressionsDeriveTheirCollationsAsInMySql() {
     sql.run(
         "CREATE TABLE t (s VARCHAR(5), b VARCHAR(5) COLLATE utf8mb4_bin, CHECK (s = b))",
         "INSERT INTO t VALUES ('ABC', 'ABC')",

@@ -106,7 +106,7 @@ class CapturedStatementsIT {
   private List<String> compareWithListedExceptions() throws IOException {
     Map<String, String> unlisted = new TreeMap<>(differences);
     List<String> failures = new ArrayList<>();
-    for (String line : MysqlExpressionsIT.lines("replay-exceptions.txt")) {
+    for (String line : MySqlExpressionsIT.lines("replay-exceptions.txt")) {
       if (unlisted.remove(line.substring(0, line.indexOf(':'))) == null) {
         failures.add("No longer an exception: " + line);
       }
@@ -118,7 +118,7 @@ class CapturedStatementsIT {
   private static List<Captured> read() throws IOException {
     ObjectMapper json = new ObjectMapper();
     List<Captured> statements = new ArrayList<>();
-    for (String line : MysqlExpressionsIT.lines("statements.jsonl")) {
+    for (String line : MySqlExpressionsIT.lines("statements.jsonl")) {
       JsonNode fields = json.readTree(line);
       String sql = fields.get("statement").asText();
       statements.add(

@@ -47,7 +47,7 @@ class DecimalResultsIT {
   /** Runs {@code decimals.rounds} tables from {@code decimals.seed}. */
   @Tag("nightly")
   @Test
-  void resultsEqualThoseOfMysqlOnAllRoutes() throws Exception {
+  void resultsEqualThoseOfMySqlOnAllRoutes() throws Exception {
     int first = Integer.getInteger("decimals.seed", 100);
     try (Connection mysql = ReferenceServer.mysql().connect(ours.namespace())) {
       for (int seed = first; seed < first + Integer.getInteger("decimals.rounds", 9); seed++) {

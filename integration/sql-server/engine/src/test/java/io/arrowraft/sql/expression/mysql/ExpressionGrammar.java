@@ -47,7 +47,7 @@ final class ExpressionGrammar {
   ExpressionGrammar(Random shapes, Random constants) throws IOException {
     this.shapes = shapes;
     this.constants = constants;
-    for (String line : MysqlExpressionsIT.lines("grammar.txt")) {
+    for (String line : MySqlExpressionsIT.lines("grammar.txt")) {
       String[] parts = line.split(" ", 2);
       rules.computeIfAbsent(parts[0], name -> new ArrayList<>()).add(parts[1]);
     }

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.arrowraft.sql.expression.mysql.ExpressionGrammar.Scope;
 import io.arrowraft.sql.expression.mysql.ExpressionGrammar.Value;
-import io.arrowraft.sql.expression.mysql.GeneratedMysqlQueries.Table;
+import io.arrowraft.sql.expression.mysql.GeneratedMySqlQueries.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,8 +82,8 @@ final class GeneratedWorkload {
     return steps;
   }
 
-  private GeneratedMysqlQueries queries(List<Table> readable) {
-    return new GeneratedMysqlQueries(
+  private GeneratedMySqlQueries queries(List<Table> readable) {
+    return new GeneratedMySqlQueries(
         shapes, expressions, readable, 1 + shapes.nextInt(hasLargeTables ? 2 : 4));
   }
 
@@ -93,7 +93,7 @@ final class GeneratedWorkload {
 
   private void create(String name) {
     Table table =
-        GeneratedMysqlQueries.table(
+        GeneratedMySqlQueries.table(
             name, expressions.expand("II" + "[I|D|D|F|S|S|S|E|T|M]".repeat(1 + random.nextInt(3))));
     tables.add(table);
     String primary = oneIn(4) ? "" : oneIn(2) ? "i0" : key(table, "");
@@ -163,7 +163,7 @@ final class GeneratedWorkload {
     String name = table.name();
     List<Value> own = table.qualified(name);
     // MySQL rejects a subquery on the table that is changed.
-    GeneratedMysqlQueries queries =
+    GeneratedMySqlQueries queries =
         queries(tables.stream().filter(each -> !each.equals(table)).toList());
     Value column = any(own);
     String assignment =

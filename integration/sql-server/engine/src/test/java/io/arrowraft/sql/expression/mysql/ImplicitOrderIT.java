@@ -60,7 +60,7 @@ class ImplicitOrderIT {
   @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"local", "coprocessor", "spark"})
-  void returnsRowsInTheSameOrderAsMysql(String route) throws Exception {
+  void returnsRowsInTheSameOrderAsMySql(String route) throws Exception {
     List<String> differences = new ArrayList<>();
     try (TestSession ours = SqlFixture.session();
         Connection mysql = ReferenceServer.mysql().connect(ours.namespace())) {

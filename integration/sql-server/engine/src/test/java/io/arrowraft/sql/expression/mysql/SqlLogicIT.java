@@ -69,7 +69,7 @@ class SqlLogicIT {
   private final List<String> failures = new ArrayList<>();
   private int queries;
   private int asRecorded;
-  private int asMysql;
+  private int asMySql;
   private long queryNanos;
 
   @BeforeAll
@@ -92,7 +92,7 @@ class SqlLogicIT {
 
   @ParameterizedTest
   @MethodSource("groups")
-  void returnsTheRecordedResultsOrThoseOfMysql(String group) throws Exception {
+  void returnsTheRecordedResultsOrThoseOfMySql(String group) throws Exception {
     List<Path> files = new ArrayList<>(files(group + "[/.].*"));
     if (group.contains("/")) {
       long count = Long.getLong("sqllogic.count", 200_000);
@@ -148,7 +148,7 @@ class SqlLogicIT {
         deferred.clear();
         ComparedOutcome expected = ComparedOutcome.of(mysql, entry.sql());
         if (actual.agreesWith(expected, entry.isOrdered())) {
-          asMysql += query;
+          asMySql += query;
         } else {
           failures.add(
               "[error %d, MySQL's error %d] %s:%d%n%s%n  ours: %s%n  MySQL: %s"
@@ -172,7 +172,7 @@ class SqlLogicIT {
     lines.add(
         "%s: %d queries, %d as recorded, %d as in MySQL 8.4, %d failures, %.2f ms of the session's CPU time per query"
             .formatted(
-                group, queries, asRecorded, asMysql, failures.size(), queryNanos / 1e6 / queries));
+                group, queries, asRecorded, asMySql, failures.size(), queryNanos / 1e6 / queries));
     failures.stream().sorted().forEach(lines::add);
     Path directory = Files.createDirectories(Path.of("target", "sqllogictest"));
     return Files.write(directory.resolve(group.replace('/', '-') + ".txt"), lines);

@@ -55,7 +55,7 @@ class TemporalComparisonsIT {
         "TIMESTAMP | 2024-02-01,2024-02-01 09:00:00,2024-03-01",
         "YEAR | 0000,2000,2009,2024"
       })
-  void selectsTheSameRowsAsMysql(String type, String values) throws Exception {
+  void selectsTheSameRowsAsMySql(String type, String values) throws Exception {
     List<String> differences = new ArrayList<>();
     try (TestSession ours = SqlFixture.session();
         Connection mysql = ReferenceServer.mysql().connect(ours.namespace())) {

@@ -107,7 +107,7 @@ class VariableTypesTest {
 
   @Tag("nightly")
   @Test
-  void everyReadHasTheResultOfMysqlOrFails() throws Exception {
+  void everyReadHasTheResultOfMySqlOrFails() throws Exception {
     List<String> reads =
         List.of(
             "@v",

@@ -63,7 +63,7 @@ final class WorkloadComparison {
     this.log = log;
     // A write is repeated from a savepoint. BEGIN commits the statements before it.
     mysql.setAutoCommit(false);
-    onMysql("SET group_concat_max_len = 1000000");
+    onMySql("SET group_concat_max_len = 1000000");
     configure("SET max_execution_time = 120000");
   }
 
@@ -81,7 +81,7 @@ final class WorkloadComparison {
       configure(route);
       Savepoint before = step.check() == null ? null : mysql.setSavepoint();
       List<ComparedOutcome> actual = outcomes(ours, step.sql(), step);
-      List<ComparedOutcome> expected = outcomes(this::onMysql, step.sql(), step);
+      List<ComparedOutcome> expected = outcomes(this::onMySql, step.sql(), step);
       Verdict verdict = verdict(step, actual, expected, before);
       counts.merge(verdict, 1, Integer::sum);
       if (verdict.compareTo(Verdict.MYSQL_INCONSISTENT) >= 0) {
@@ -135,19 +135,19 @@ final class WorkloadComparison {
   private boolean agreesWithoutOptimizations(
       Step step, List<ComparedOutcome> actual, Savepoint before) throws SQLException {
     String opaque = step.sql().replaceAll(" (WHERE|ON|HAVING) \\(", " $1 coalesce(");
-    onMysql(OPTIMIZATIONS_OFF);
+    onMySql(OPTIMIZATIONS_OFF);
     try {
       for (String sql : List.of(step.sql(), opaque)) {
         if (before != null) {
           mysql.rollback(before);
         }
-        if (agree(step, actual, outcomes(this::onMysql, sql, step))) {
+        if (agree(step, actual, outcomes(this::onMySql, sql, step))) {
           return true;
         }
       }
       return false;
     } finally {
-      onMysql("SET optimizer_switch = DEFAULT");
+      onMySql("SET optimizer_switch = DEFAULT");
     }
   }
 
@@ -167,7 +167,7 @@ final class WorkloadComparison {
     assertThat(ours.apply(setting).failed()).as(setting).isFalse();
   }
 
-  private ComparedOutcome onMysql(String sql) {
+  private ComparedOutcome onMySql(String sql) {
     return ComparedOutcome.of(mysql, sql);
   }
 }

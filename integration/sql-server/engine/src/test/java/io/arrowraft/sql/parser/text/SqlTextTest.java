@@ -33,7 +33,7 @@ class SqlTextTest {
   }
 
   @Test
-  void decodesMysqlStrings() {
+  void decodesMySqlStrings() {
     assertThat(mysql("'a''b\\'\\n\\q\\%' \"c\"\"\"")).isEqualTo("STRING:a'b'\nq\\%c\"");
     assertThat(mysql("N'a', _utf8mb4 'b', n 'c'"))
         .isEqualTo("STRING:a SYMBOL:, STRING:b SYMBOL:, WORD:n STRING:c");

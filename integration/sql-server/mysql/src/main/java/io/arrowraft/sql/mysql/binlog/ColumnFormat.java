@@ -279,7 +279,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
         type.length() * (type.isText() && !large && !latin1 ? DeclaredType.CHARACTER_BYTES_MAX : 1);
     int width = large ? Long.bitCount(bytesMax) / 8 : bytesMax < 256 ? 1 : 2;
     Function<Object, String> text =
-        PortableTable.hasMysqlType(column)
+        PortableTable.hasMySqlType(column)
             ? String.class::cast
             : asText(column, RowEncoder::castToString);
     BiConsumer<Object, PacketWriter> encoder =

@@ -12,7 +12,7 @@ import io.arrowraft.kv.bulk.ImportMarker;
 import io.arrowraft.kv.keyvalue.CommittedChange;
 import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.session.binlog.BinlogRecords;
 import io.arrowraft.sql.session.binlog.BinlogRecords.Mode;
 import io.arrowraft.sql.session.binlog.StoredBinlog;
@@ -118,7 +118,7 @@ record LoggedCatalog(
       String name = MetaKeys.namespaceOf(key);
       databases.put(
           name,
-          PortableTable.collation(MysqlCollations.ofDatabase(NamespaceRecord.decode(name, value))));
+          PortableTable.collation(MySqlCollations.ofDatabase(NamespaceRecord.decode(name, value))));
     } else {
       imports.put(key, ImportMarker.decode(new KeyValue(key, value)));
     }

@@ -10,7 +10,7 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -171,7 +171,7 @@ public record ColumnDefinition(int type, long length, int decimals, int flags, b
     if (result.source().isEmpty()) {
       if (result.wide() || (result.type() instanceof DecimalType && result.fractionDigits() > 0)) {
         return number(
-                DeclaredType.named("decimal", MysqlDecimals.PRECISION_MAX, result.fractionDigits()))
+                DeclaredType.named("decimal", MySqlDecimals.PRECISION_MAX, result.fractionDigits()))
             .withFlags(definition.flags);
       }
       return result.unsigned() ? definition.unsigned("bigint") : definition;

@@ -3,12 +3,12 @@ package io.arrowraft.sql.mysql.value;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.runtime.DeclaredValues;
-import io.arrowraft.sql.expression.runtime.MysqlJson;
-import io.arrowraft.sql.expression.runtime.MysqlNumbers;
+import io.arrowraft.sql.expression.runtime.MySqlJson;
+import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.ZeroDates;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -113,7 +113,7 @@ public final class RowEncoder {
       case FieldType.FLOAT ->
           binary
               ? (row, i, out) -> out.int4(Float.floatToIntBits(row.getFloat(i)))
-              : (row, i, out) -> ascii(MysqlNumbers.floatText(row.getFloat(i)).toString(), out);
+              : (row, i, out) -> ascii(MySqlNumbers.floatText(row.getFloat(i)).toString(), out);
       case FieldType.DOUBLE ->
           binary
               ? (row, i, out) -> out.integer(Double.doubleToLongBits(row.getDouble(i)), 8)
@@ -186,7 +186,7 @@ public final class RowEncoder {
 
   private static ValueEncoder decimal(DecimalType type, int scaleMin) {
     return (row, i, out) ->
-        ascii(MysqlDecimals.padded(decimalAt(row, i, type), scaleMin).toPlainString(), out);
+        ascii(MySqlDecimals.padded(decimalAt(row, i, type), scaleMin).toPlainString(), out);
   }
 
   private static BigDecimal decimalAt(InternalRow row, int column, DecimalType type) {
@@ -194,7 +194,7 @@ public final class RowEncoder {
   }
 
   private void date(LocalDate value, PacketWriter out) {
-    requireMysqlYear(value);
+    requireMySqlYear(value);
     if (binary && value.equals(ZeroDates.DATE)) {
       out.int1(0);
     } else if (binary) {
@@ -210,7 +210,7 @@ public final class RowEncoder {
           row.getLong(i) == ZeroDates.MICROS
               ? ZeroDates.DATETIME
               : LocalDateTime.ofInstant(DateTimeUtils.microsToInstant(row.getLong(i)), shownIn);
-      requireMysqlYear(value.toLocalDate());
+      requireMySqlYear(value.toLocalDate());
       if (!binary) {
         ascii(TextFormats.dateTime(value, digits), out);
         return;
@@ -235,7 +235,7 @@ public final class RowEncoder {
     }
   }
 
-  private static void requireMysqlYear(LocalDate value) {
+  private static void requireMySqlYear(LocalDate value) {
     if (value.getYear() < 0 || value.getYear() > YEAR_MAX) {
       throw SqlError.OUT_OF_RANGE.exception(
           "The date %s is outside the years 0 to 9999 that MySQL drivers accept."
@@ -265,7 +265,7 @@ public final class RowEncoder {
 
   private ValueEncoder json(DataType type) {
     if (type instanceof VariantType) {
-      return (row, i, out) -> string(MysqlJson.text(row.getVariant(i)), out);
+      return (row, i, out) -> string(MySqlJson.text(row.getVariant(i)), out);
     }
     return text(type, nestedJson(type, zone));
   }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.mysql.value;
 
-import io.arrowraft.sql.expression.runtime.MysqlNumbers;
+import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.table.ZeroDates;
 import java.time.LocalDateTime;
 
@@ -14,7 +14,7 @@ final class TextFormats {
   static String floatingPoint(double value) {
     String java = Double.toString(value);
     if (java.length() > PLAIN_LENGTH_MAX || java.indexOf('E') >= 0) {
-      return MysqlNumbers.doubleText(value).toString();
+      return MySqlNumbers.doubleText(value).toString();
     }
     return java.endsWith(".0") ? java.substring(0, java.length() - 2) : java;
   }

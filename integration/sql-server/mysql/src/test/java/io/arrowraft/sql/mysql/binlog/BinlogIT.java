@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.await;
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.await;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +25,7 @@ import io.arrowraft.proto.kvrpcpb.DeleteRangeResponse;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.mysql.MysqlFixture;
+import io.arrowraft.sql.mysql.MySqlFixture;
 import io.arrowraft.sql.mysql.binlog.LoggedDatabase.Position;
 import io.arrowraft.sql.session.binlog.BinlogRecords;
 import io.arrowraft.sql.session.binlog.BinlogState;
@@ -200,13 +200,13 @@ class BinlogIT {
         .asString()
         .contains("No event starts");
 
-    String user = MysqlFixture.shared().newUser(db.name, "");
+    String user = MySqlFixture.shared().newUser(db.name, "");
     assertThat(read(user, client -> client.setBinlogFilename(last.file())))
         .singleElement()
         .asString()
         .contains("REPLICATION SLAVE");
     try (Connection restricted =
-        DriverManager.getConnection(MysqlFixture.shared().url(db.name), user, "")) {
+        DriverManager.getConnection(MySqlFixture.shared().url(db.name), user, "")) {
       for (String statement :
           List.of(
               "SHOW BINARY LOG STATUS",
@@ -330,7 +330,7 @@ class BinlogIT {
     db.setBinlog("ON");
     Column column =
         Column.of(1, "n", DataType.INTEGER, true)
-            .withMysqlType(Optional.of(new MySqlType("date", List.of(), false)));
+            .withMySqlType(Optional.of(new MySqlType("date", List.of(), false)));
     AsyncClient client = SqlFixture.engine().context().client();
     client.await(
         client
@@ -355,8 +355,8 @@ class BinlogIT {
     db.setBinlog("ON");
     run(db.sql, "CREATE TABLE t (b LONGBLOB)");
     db.position();
-    try (MysqlFixture standby =
-        MysqlFixture.start(settings -> settings.with(SqlSettings.BINLOG_WRITER, true))) {
+    try (MySqlFixture standby =
+        MySqlFixture.start(settings -> settings.with(SqlSettings.BINLOG_WRITER, true))) {
       // Only the first writer has so little memory that it needs temporary files.
       String directory = System.setProperty("java.io.tmpdir", "/dev/null");
       try {
@@ -401,7 +401,7 @@ class BinlogIT {
       throws IOException {
     List<String> changes = new ArrayList<>();
     BinaryLogClient client =
-        new BinaryLogClient(MysqlFixture.HOST, LoggedDatabase.port(), user, "");
+        new BinaryLogClient(MySqlFixture.HOST, LoggedDatabase.port(), user, "");
     client.setBlocking(false);
     client.setKeepAlive(false);
     start.accept(client);

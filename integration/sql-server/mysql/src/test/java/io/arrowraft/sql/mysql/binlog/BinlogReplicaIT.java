@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.await;
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.await;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -100,11 +100,11 @@ class BinlogReplicaIT {
       """;
 
   private LoggedDatabase db;
-  private MysqlReplica replica;
+  private MySqlReplica replica;
 
   @BeforeEach
   void start() throws Exception {
-    replica = new MysqlReplica();
+    replica = new MySqlReplica();
     db = new LoggedDatabase();
   }
 

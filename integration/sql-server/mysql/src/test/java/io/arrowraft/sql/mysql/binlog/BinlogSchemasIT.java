@@ -1,6 +1,6 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.change.TableRecords.Change;
@@ -104,7 +104,7 @@ class BinlogSchemasIT {
 
   private static LoggedDatabase db;
   private final String name = SqlFixture.newNamespace();
-  private MysqlReplica replica;
+  private MySqlReplica replica;
 
   @BeforeAll
   static void startWriter() throws SQLException {
@@ -119,7 +119,7 @@ class BinlogSchemasIT {
 
   @BeforeEach
   void startReplica() throws Exception {
-    replica = new MysqlReplica();
+    replica = new MySqlReplica();
     replica.startAfter(db.position().gtids());
     run(db.sql, "USE " + name, "ALTER DATABASE " + name + " BINLOG = ON WITH DATA");
   }

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.await;
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.await;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.mysql.MysqlServer;
+import io.arrowraft.sql.mysql.MySqlServer;
 import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -81,7 +81,7 @@ record ChildProcess(Process process, Path log) implements AutoCloseable {
               .with(SqlSettings.MYSQL_PORT, 0);
       SqlEngine engine =
           SqlEngine.start(LoggedDatabase.writing(settings), new SimpleMeterRegistry());
-      System.out.println("port=" + MysqlServer.start(engine).port());
+      System.out.println("port=" + MySqlServer.start(engine).port());
       System.in.transferTo(OutputStream.nullOutputStream());
     }
   }

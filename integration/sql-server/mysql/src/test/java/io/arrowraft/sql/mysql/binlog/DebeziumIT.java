@@ -1,13 +1,13 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.sql.execute.route.spark.SparkApplication;
-import io.arrowraft.sql.mysql.MysqlFixture;
+import io.arrowraft.sql.mysql.MySqlFixture;
 import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
 import java.io.IOException;
@@ -174,7 +174,7 @@ class DebeziumIT {
   }
 
   private static void await(ChildProcess connect, Callable<Boolean> condition) throws Exception {
-    MysqlFixture.await(
+    MySqlFixture.await(
         "the changes have arrived; see " + connect.log(),
         WAIT_MAX,
         Duration.ofMillis(500),

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.await;
-import static io.arrowraft.sql.mysql.MysqlFixture.rows;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.await;
+import static io.arrowraft.sql.mysql.MySqlFixture.rows;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.mysql.MysqlFixture;
+import io.arrowraft.sql.mysql.MySqlFixture;
 import io.arrowraft.sql.session.binlog.StoredBinlog;
 import io.arrowraft.sql.testing.SqlFixture;
 import java.io.IOException;
@@ -26,18 +26,18 @@ final class LoggedDatabase implements AutoCloseable {
 
   final String name = SqlFixture.newNamespace();
   final Connection sql = connect();
-  private MysqlFixture writer;
+  private MySqlFixture writer;
 
   LoggedDatabase() throws SQLException {
     startWriter(settings -> settings);
   }
 
   static int port() {
-    return MysqlFixture.shared().port();
+    return MySqlFixture.shared().port();
   }
 
   Connection connect() throws SQLException {
-    return MysqlFixture.shared().connectTo(name, "tinyInt1isBit=false");
+    return MySqlFixture.shared().connectTo(name, "tinyInt1isBit=false");
   }
 
   /** Gives a server small files and little memory. */
@@ -51,7 +51,7 @@ final class LoggedDatabase implements AutoCloseable {
 
   void startWriter(UnaryOperator<Configuration> changed) {
     stopWriter();
-    writer = MysqlFixture.start(settings -> changed.apply(writing(settings)));
+    writer = MySqlFixture.start(settings -> changed.apply(writing(settings)));
   }
 
   void stopWriter() {

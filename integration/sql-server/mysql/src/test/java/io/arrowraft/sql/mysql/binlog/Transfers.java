@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MysqlFixture.await;
-import static io.arrowraft.sql.mysql.MysqlFixture.run;
+import static io.arrowraft.sql.mysql.MySqlFixture.await;
+import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;

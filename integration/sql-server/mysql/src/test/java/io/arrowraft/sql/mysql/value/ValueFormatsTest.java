@@ -20,7 +20,7 @@ class ValueFormatsTest {
     "2e23, 2e23",
     "-2.5e-20, -2.5e-20"
   })
-  void formatsDoublesAsMysqlDoes(double value, String expected) {
+  void formatsDoublesAsMySqlDoes(double value, String expected) {
     assertThat(TextFormats.floatingPoint(value)).isEqualTo(expected);
   }
 

@@ -2,7 +2,7 @@ package io.arrowraft.sql.replicate.schema;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.Token;
@@ -161,7 +161,7 @@ final class CreateTable {
       throw new TableException("the default collation of the database has changed");
     }
     try {
-      MysqlCollations.named(collation);
+      MySqlCollations.named(collation);
       return collation;
     } catch (SqlException unknown) {
       return replace("Collation " + collation);
@@ -172,7 +172,7 @@ final class CreateTable {
   private String replace(String collation) {
     replacesCollation = true;
     notes.add(collation + " is not supported, so strings are compared by their bytes.");
-    return MysqlCollations.BINARY;
+    return MySqlCollations.BINARY;
   }
 
   /**

@@ -8,7 +8,7 @@ import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.command.account.SqlAccounts;
 import io.arrowraft.sql.command.ddl.DdlEffect;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MysqlCollations;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.Token;
@@ -82,7 +82,7 @@ public final class SourceSchemas implements AutoCloseable {
           translating(
               () ->
                   create(
-                      table, SqlText.parse(definition), MysqlCollations.DEFAULT, widened, true)));
+                      table, SqlText.parse(definition), MySqlCollations.DEFAULT, widened, true)));
     } catch (SourceException failure) {
       if (failure.isUnreadableTable() || failure.isChangedTable()) {
         throw new TableException("%s", failure.getMessage());

@@ -9,7 +9,7 @@ import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.ZeroDates;
-import io.arrowraft.table.evaluation.MysqlDecimals;
+import io.arrowraft.table.evaluation.MySqlDecimals;
 import io.arrowraft.table.evaluation.RowRules;
 import java.math.BigDecimal;
 import java.sql.ResultSet;
@@ -93,7 +93,7 @@ public final class SourceValues {
         throw new TableException("column %s is NULL", column.name());
       } else if (value instanceof BigDecimal number
           && column.type() instanceof DataType.Decimal stored
-          && !MysqlDecimals.fits(number, stored.precision(), stored.scale())) {
+          && !MySqlDecimals.fits(number, stored.precision(), stored.scale())) {
         throw new TableException(
             "column %s has the value %s, which does not fit the replica's %s. Update it, or give the column 38 digits and another scale",
             column.name(), number.toPlainString(), stored.sql());

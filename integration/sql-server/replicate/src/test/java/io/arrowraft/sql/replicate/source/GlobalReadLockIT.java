@@ -32,7 +32,7 @@ class GlobalReadLockIT {
 
   @BeforeAll
   static void startServer() throws Exception {
-    server = ReferenceServer.newMysql("--sync-binlog=0", "--lock-wait-timeout=8");
+    server = ReferenceServer.newMySql("--sync-binlog=0", "--lock-wait-timeout=8");
     address =
         new SourceAddress(
             "127.0.0.1", server.port(), "shop", "root", "", SslMode.DISABLED, Optional.empty());

@@ -7,7 +7,7 @@ import io.arrowraft.sql.expression.correlation.OuterValue;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
 import io.arrowraft.sql.expression.limit.BoundedCall;
 import io.arrowraft.sql.expression.limit.LimitedExpression;
-import io.arrowraft.sql.expression.runtime.MysqlSleep;
+import io.arrowraft.sql.expression.runtime.MySqlSleep;
 import io.arrowraft.sql.optimize.ParameterSlot;
 import io.arrowraft.sql.optimize.SessionCall;
 import java.security.SecureRandom;
@@ -150,13 +150,13 @@ public final class CatalystBinder {
       } else if (node instanceof Like like) {
         // The coprocessor route leaves here the patterns that the stores did not accept.
         return bind(new BoundedCall(like));
-      } else if (node instanceof StaticInvoke call && call.staticObject() == MysqlSleep.class) {
+      } else if (node instanceof StaticInvoke call && call.staticObject() == MySqlSleep.class) {
         Expression duration = bind(call.arguments().head());
         return new CallbackExpression(
             call.dataType(),
             row ->
                 duration.eval(row) instanceof Double seconds
-                    ? MysqlSleep.sleep(seconds, run.context())
+                    ? MySqlSleep.sleep(seconds, run.context())
                     : null);
       } else if ((node instanceof StaticInvoke || node instanceof BoundedCall)
           && isConstant(node)) {

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param isDefault whether it is the default of its character set
  */
 public record NumberedCollation(String name, int id, boolean isDefault, int sortLength) {
-  /** The collations of MySQL that {@link MysqlCollations#named} accepts. */
+  /** The collations of MySQL that {@link MySqlCollations#named} accepts. */
   public static final List<NumberedCollation> ALL =
       List.of(
           new NumberedCollation("ascii_bin", 65, false, 1),

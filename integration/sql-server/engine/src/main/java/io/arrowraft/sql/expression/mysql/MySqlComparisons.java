@@ -1,0 +1,571 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.Conversions.convert;
+import static io.arrowraft.sql.expression.mysql.Conversions.datetime;
+import static io.arrowraft.sql.expression.mysql.Conversions.jsonValue;
+import static io.arrowraft.sql.expression.mysql.Conversions.number;
+import static io.arrowraft.sql.expression.mysql.Conversions.parsedDatetime;
+import static io.arrowraft.sql.expression.mysql.Conversions.text;
+import static io.arrowraft.sql.expression.mysql.Conversions.truth;
+import static io.arrowraft.sql.expression.mysql.Conversions.unify;
+import static io.arrowraft.sql.expression.mysql.FunctionTable.ANY;
+import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
+import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
+import static io.arrowraft.sql.expression.mysql.Terms.DATE;
+import static io.arrowraft.sql.expression.mysql.Terms.DATETIME;
+import static io.arrowraft.sql.expression.mysql.Terms.INT;
+import static io.arrowraft.sql.expression.mysql.Terms.cast;
+import static io.arrowraft.sql.expression.mysql.Terms.coerced;
+import static io.arrowraft.sql.expression.mysql.Terms.invoke;
+import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
+import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
+import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
+import static io.arrowraft.sql.expression.mysql.Terms.isDate;
+import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
+import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
+import static io.arrowraft.sql.expression.mysql.Terms.isInterval;
+import static io.arrowraft.sql.expression.mysql.Terms.isJson;
+import static io.arrowraft.sql.expression.mysql.Terms.isNested;
+import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
+import static io.arrowraft.sql.expression.mysql.Terms.isString;
+import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
+import static io.arrowraft.sql.expression.mysql.Terms.isUntyped;
+import static io.arrowraft.sql.expression.mysql.Terms.lenient;
+import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
+
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
+import io.arrowraft.sql.expression.mysql.FunctionTable.CallArguments;
+import io.arrowraft.sql.expression.runtime.ComparedTimes;
+import io.arrowraft.sql.expression.runtime.MySqlConversions;
+import io.arrowraft.sql.expression.runtime.MySqlDates;
+import io.arrowraft.sql.expression.runtime.MySqlJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.CaseWhen;
+import org.apache.spark.sql.catalyst.expressions.Coalesce;
+import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
+import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.GreaterThan;
+import org.apache.spark.sql.catalyst.expressions.GreaterThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.In;
+import org.apache.spark.sql.catalyst.expressions.IsNull;
+import org.apache.spark.sql.catalyst.expressions.LessThan;
+import org.apache.spark.sql.catalyst.expressions.LessThanOrEqual;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.Or;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DecimalType;
+import scala.Option;
+import scala.Tuple2;
+
+/** Comparisons, and the conditional functions that are built on them. */
+final class MySqlComparisons {
+  /** A comparison operator. */
+  enum Operator {
+    EQUAL("=", EqualTo::new),
+    NULL_SAFE_EQUAL("<=>", EqualNullSafe::new),
+    LESS("<", LessThan::new),
+    LESS_OR_EQUAL("<=", LessThanOrEqual::new),
+    GREATER(">", GreaterThan::new),
+    GREATER_OR_EQUAL(">=", GreaterThanOrEqual::new);
+
+    private final String symbol;
+
+    @SuppressWarnings("ImmutableEnumChecker") // A constructor reference has no state.
+    private final BiFunction<Expression, Expression, Expression> constructor;
+
+    Operator(String symbol, BiFunction<Expression, Expression, Expression> constructor) {
+      this.symbol = symbol;
+      this.constructor = constructor;
+    }
+
+    Expression of(Expression left, Expression right) {
+      List<Expression> operands = Decimals.besideDoubles(List.of(left, right));
+      if (DecimalComparisons.lackCommonType(operands)) {
+        return DecimalComparisons.compare(this, left, right);
+      }
+      return CharComparisons.pad(
+          coerced(
+              constructor.apply(widened(operands.get(0), right), widened(operands.get(1), left))));
+    }
+
+    /** Spark reduces a comparison with a constant beyond BIGINT to true or false, even for NULL. */
+    private static Expression widened(Expression value, Expression other) {
+      return isInteger(value)
+              && other instanceof Literal
+              && isDecimal(other)
+              && Decimals.integerDigits(other) > Conversions.BIGINT_DIGITS
+          ? Decimals.decimal(value)
+          : value;
+    }
+
+    /** Returns the direction in which the right operand may be rounded to the left one's type. */
+    int rounding() {
+      return switch (this) {
+        case EQUAL, NULL_SAFE_EQUAL -> 0;
+        case LESS_OR_EQUAL, GREATER -> -1;
+        case LESS, GREATER_OR_EQUAL -> 1;
+      };
+    }
+
+    /** Returns the operator that is also true for equal operands. */
+    Operator weak() {
+      return this == LESS ? LESS_OR_EQUAL : this == GREATER ? GREATER_OR_EQUAL : this;
+    }
+
+    Operator mirrored() {
+      return switch (this) {
+        case EQUAL, NULL_SAFE_EQUAL -> this;
+        case LESS -> GREATER;
+        case LESS_OR_EQUAL -> GREATER_OR_EQUAL;
+        case GREATER -> LESS;
+        case GREATER_OR_EQUAL -> LESS_OR_EQUAL;
+      };
+    }
+  }
+
+  private MySqlComparisons() {}
+
+  static void define(FunctionTable table) {
+    for (Operator operator : Operator.values()) {
+      table.defineInternal(
+          operator.symbol, 2, 2, a -> compareOperands(operator, a.get(0), a.get(1)));
+    }
+    table.defineInternal(
+        "<>", 2, 2, a -> new Not(compareOperands(Operator.EQUAL, a.get(0), a.get(1))));
+    table.defineInternal("not", 1, 1, a -> new Not(truth(a.get(0))));
+    table.defineInternal("truth", 1, 1, a -> truth(a.get(0)));
+    table.defineInternal("xor", 2, 2, a -> new Not(new EqualTo(truth(a.get(0)), truth(a.get(1)))));
+    table.defineInternal(
+        "in", 2, ANY, a -> in(Decimals.precise(a.get(0)), a.from(1, Decimals::precise)));
+    table.defineInternal("case", 3, ANY, a -> caseWhen(a.all()));
+    table.defineInternal(
+        "when", 2, 2, a -> equal(caseOperand(a.get(0), a.get(1)), caseOperand(a.get(1), a.get(0))));
+    table.define("between", 3, 3, a -> between(a.get(0), a.get(1), a.get(2)));
+    table.define("if", 3, 3, a -> ifElse(truth(a.get(0)), a.from(1, value -> value)));
+    table.define("coalesce", 1, ANY, a -> coalesce(a.all()));
+    table.define("ifnull", 2, 2, a -> coalesce(a.all()));
+    table.define(
+        "nullif",
+        2,
+        2,
+        a ->
+            ifElse(
+                compareYears(Operator.EQUAL, a.get(0), a.get(1)),
+                List.of(nullOf(a.get(0).dataType()), a.get(0))));
+    table.define("lag lead", 1, 3, MySqlComparisons::shifted);
+    table.define("greatest least", 2, ANY, MySqlComparisons::extreme);
+    table.define("interval", 2, ANY, a -> interval(a.get(0), a.from(1, value -> value)));
+    table.define("field", 2, ANY, a -> field(a.get(0), a.from(1, value -> value)));
+  }
+
+  /** Unlike {@code =}, the short form of {@code CASE} converts JSON to a number or to its text. */
+  private static Expression caseOperand(Expression value, Expression other) {
+    if (!isJson(value)) {
+      return value;
+    }
+    return isNumber(other) || isBoolean(other) ? number(value) : text(value);
+  }
+
+  /** Compares the operands of a written operator, unlike those of {@code IN} or {@code BETWEEN}. */
+  private static Expression compareOperands(Operator operator, Expression left, Expression right) {
+    return compareYears(
+        operator,
+        TemporalComparisons.operand(left, right),
+        TemporalComparisons.operand(right, left));
+  }
+
+  private static Expression equal(Expression left, Expression right) {
+    return compare(Operator.EQUAL, left, right);
+  }
+
+  private static Expression compare(Operator operator, Expression left, Expression right) {
+    return comparePrecise(operator, Decimals.precise(left), Decimals.precise(right));
+  }
+
+  /**
+   * Like {@link #compare}, but a constant from 1 to 99 is a year if the other operand is a YEAR.
+   */
+  private static Expression compareYears(Operator operator, Expression left, Expression right) {
+    return compare(operator, asYear(left, right), asYear(right, left));
+  }
+
+  private static Expression asYear(Expression value, Expression other) {
+    if (DeclaredType.of(other).filter(type -> type.name().equals("year")).isEmpty()
+        || !isConstant(value)) {
+      return value;
+    }
+    Expression year =
+        invoke(MySqlDates.class, "fullYear", INT, cast(Conversions.integer(value), INT));
+    Expression isShort = between(number(value), literal(1), literal(99));
+    if (isString(value)) {
+      isShort = new Or(isShort, invoke(ComparedTimes.class, "isShortZero", Terms.BOOLEAN, value));
+    }
+    return ifElse(isShort, List.of(year, value));
+  }
+
+  private static Expression comparePrecise(Operator operator, Expression left, Expression right) {
+    if (left instanceof CreateNamedStruct first && right instanceof CreateNamedStruct second) {
+      return compareRows(operator, list(first.valExprs()), list(second.valExprs()));
+    } else if (isJson(left) || isJson(right)) {
+      return compareJson(operator, jsonValue(left), jsonValue(right));
+    } else if (needsNoConversion(left, right)) {
+      return operator.of(left, right);
+    } else if (Decimals.exceedsType(left) || Decimals.exceedsType(right)) {
+      return operator.of(number(left), number(right));
+    } else if (isConstant(left)
+        && (!isConstant(right) || (isString(left) && Terms.isTime(right)))) {
+      return compare(operator.mirrored(), right, left);
+    }
+    Expression direct = isConstant(right) ? compareWithConstant(operator, left, right) : null;
+    if (direct != null) {
+      return direct;
+    }
+    UnaryOperator<Expression> conversion = commonConversion(List.of(left, right));
+    return operator.of(conversion.apply(left), conversion.apply(right));
+  }
+
+  private static boolean needsNoConversion(Expression left, Expression right) {
+    return left.dataType().equals(right.dataType())
+        || isUntyped(left)
+        || isUntyped(right)
+        || isNested(left)
+        || isNested(right)
+        || (isNumber(left) && isNumber(right))
+        || (isString(left) && isString(right))
+        || (isInterval(left) && isInterval(right));
+  }
+
+  private static UnaryOperator<Expression> commonConversion(List<Expression> operands) {
+    if (operands.stream().anyMatch(Terms::isNumber)
+        && operands.stream().noneMatch(Terms::isSparkInterval)) {
+      return Conversions::number;
+    } else if (operands.stream().anyMatch(Terms::isDateOrTimestamp)) {
+      return TemporalComparisons::datetime;
+    } else if (operands.stream().anyMatch(Terms::isTime)
+        && operands.stream().anyMatch(Terms::isString)) {
+      return Conversions::text;
+    } else if (operands.stream().anyMatch(Terms::isTime)
+        && operands.stream().anyMatch(Terms::isBoolean)) {
+      return Conversions::number;
+    } else if (operands.stream().anyMatch(Terms::isInterval)) {
+      return Conversions::time;
+    }
+    return operands.stream().anyMatch(Terms::isBoolean) ? Conversions::number : Conversions::bytes;
+  }
+
+  /** Returns a comparison that leaves {@code column} unconverted, or null if there is none. */
+  private static Expression compareWithConstant(
+      Operator operator, Expression column, Expression constant) {
+    if (TemporalComparisons.comparesAsNumber(column, constant)) {
+      return null;
+    } else if (isBoolean(column) && operator == Operator.EQUAL && column.deterministic()) {
+      Expression number = number(constant);
+      Expression valid = new Or(equal(number, literal(0)), equal(number, literal(1)));
+      return equalIf(valid, column, truth(number));
+    } else if (Terms.isTime(column)
+        && column.deterministic()
+        && (isString(constant) || isInteger(constant))) {
+      return TemporalComparisons.timeWithConstant(operator, column, constant);
+    } else if (isDate(column) && isNumber(constant)) {
+      // Unlike a string, a number loses its time of day.
+      return operator.of(column, cast(comparedDatetime(constant, DATETIME), DATE));
+    } else if (isDate(column) && operator != Operator.NULL_SAFE_EQUAL && column.deterministic()) {
+      Expression exact = comparedDatetime(constant, DATETIME);
+      Expression floor = cast(exact, DATE);
+      return switch (operator) {
+        case LESS_OR_EQUAL, GREATER -> operator.of(column, floor);
+        case LESS, GREATER_OR_EQUAL ->
+            operator.of(column, invoke(MySqlDates.class, "ceilingDate", DATE, exact));
+        default -> equalIf(new EqualTo(exact, datetime(floor)), column, floor);
+      };
+    }
+    Expression converted = convertConstant(operator, column, constant);
+    if (converted != null && isString(constant) && mayHoldLimit(operator, column)) {
+      // The column's key range includes the bound, which the second conjunct can exclude. That
+      // conjunct is constant true for an equality with an integer.
+      Expression rest =
+          invoke(
+              MySqlConversions.class, "comparedRest", INT, constant, literal(operator.rounding()));
+      return new And(
+          operator.weak().of(column, converted),
+          new Or(operator.of(literal(0), rest), new Not(new EqualTo(column, converted))));
+    }
+    return converted == null ? null : operator.of(column, converted);
+  }
+
+  /** Returns whether a column can hold the limit that replaces a string which is not a BIGINT. */
+  private static boolean mayHoldLimit(Operator operator, Expression column) {
+    return column.dataType().equals(BIGINT)
+        && column.deterministic()
+        && (operator.rounding() > 0 || !DeclaredColumns.isUnsignedInteger(column));
+  }
+
+  /**
+   * Returns {@code column = value} if {@code valid}, and otherwise false. The result is always NULL
+   * for a NULL column. The second conjunct is constant true for a valid value.
+   */
+  private static Expression equalIf(Expression valid, Expression column, Expression value) {
+    return new And(new EqualTo(column, value), new Or(valid, new Not(new EqualTo(column, column))));
+  }
+
+  private static Expression comparedDatetime(Expression constant, DataType type) {
+    return isDateOrTimestamp(constant)
+        ? convert(constant, type)
+        : parsedDatetime("comparedDatetime", constant, type);
+  }
+
+  /** Converts a constant to the type of a column without changing the result, or returns null. */
+  private static Expression convertConstant(
+      Operator operator, Expression column, Expression constant) {
+    if (isUntyped(constant) || constant.dataType().equals(column.dataType())) {
+      return cast(constant, column.dataType());
+    } else if (isTimestamp(column)) {
+      return comparedDatetime(constant, column.dataType());
+    } else if (isInteger(column) && isString(constant) && !isConstant(column)) {
+      return lenient(
+          MySqlConversions.class,
+          "comparedInteger",
+          BIGINT,
+          constant,
+          literal(operator.rounding()));
+    } else if (column.dataType() instanceof DecimalType type
+        && isString(constant)
+        && !isConstant(column)) {
+      DecimalType wider =
+          new DecimalType(Math.min(Decimals.PRECISION_MAX, type.precision() + 1), type.scale());
+      return lenient(
+          MySqlConversions.class,
+          "comparedDecimal",
+          wider,
+          constant,
+          literal(operator.rounding()),
+          literal(wider.precision()),
+          literal(wider.scale()));
+    } else if (isNumber(column) && (isNumber(constant) || isBoolean(constant))) {
+      return isNumber(constant) ? constant : number(constant);
+    } else if (isString(column) && isBinary(constant) && !isConstant(column)) {
+      // The column's collation applies to a literal, but not to the result of BINARY or of a
+      // function.
+      return constant.children().isEmpty()
+          ? text(constant)
+          : MySqlCollations.collate(text(constant), MySqlCollations.BINARY);
+    }
+    return null;
+  }
+
+  /** Compares {@code (a, b)} with {@code (x, y)} by their fields, with three-valued logic. */
+  private static Expression compareRows(
+      Operator operator, List<Expression> left, List<Expression> right) {
+    if (left.size() != right.size() || left.isEmpty()) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "A row of %d values cannot be compared with a row of %d.", left.size(), right.size());
+    }
+    Expression first = compareYears(operator, left.get(0), right.get(0));
+    if (left.size() == 1) {
+      return first;
+    }
+    Expression rest =
+        compareRows(operator, left.subList(1, left.size()), right.subList(1, right.size()));
+    if (operator == Operator.EQUAL || operator == Operator.NULL_SAFE_EQUAL) {
+      return new And(first, rest);
+    }
+    // a >= x AND (a > x OR b > y): the first conjunct is a range of a key that starts with a.
+    boolean less = operator == Operator.LESS || operator == Operator.LESS_OR_EQUAL;
+
+    Operator strict = less ? Operator.LESS : Operator.GREATER;
+    return new And(
+        compareYears(operator.weak(), left.get(0), right.get(0)),
+        new Or(compareYears(strict, left.get(0), right.get(0)), rest));
+  }
+
+  private static Expression compareJson(Operator operator, Expression left, Expression right) {
+    Expression order = invoke(MySqlJson.class, "compare", INT, left, right);
+    return operator == Operator.NULL_SAFE_EQUAL
+        ? new Or(new And(new IsNull(left), new IsNull(right)), operator.of(order, literal(0)))
+        : operator.of(order, literal(0));
+  }
+
+  private static Expression between(Expression value, Expression low, Expression high) {
+    if (!value.deterministic() && !NumericVariables.isRead(value)) {
+      return spark("between", DecimalComparisons.withoutRounding(List.of(value, low, high)));
+    } else if (isString(value)
+        && ((isNumber(low) && isString(high)) || (isString(low) && isNumber(high)))) {
+      // All three operands have one type.
+      return between(number(value), number(low), number(high));
+    }
+    return new And(
+        compareYears(Operator.GREATER_OR_EQUAL, value, TemporalComparisons.bound(value, low)),
+        compareYears(Operator.LESS_OR_EQUAL, value, TemporalComparisons.bound(value, high)));
+  }
+
+  private static Expression in(Expression value, List<Expression> given) {
+    // MySQL turns a list of one value into an equality.
+    if (given.size() == 1 && isDate(value) && isString(given.get(0)) && !isConstant(given.get(0))) {
+      return compareOperands(Operator.EQUAL, value, given.get(0));
+    }
+    boolean hasShortYears = given.size() == 1 || given.stream().allMatch(Terms::isString);
+    List<Expression> candidates =
+        hasShortYears ? given.stream().map(each -> asYear(each, value)).toList() : given;
+    boolean row = value instanceof CreateNamedStruct;
+    List<Expression> operands = Stream.concat(Stream.of(value), candidates.stream()).toList();
+    if (DecimalComparisons.lackCommonType(operands) && !(value instanceof Attribute)) {
+      return new In(
+          WideDecimals.key(value), seq(candidates.stream().map(WideDecimals::key).toList()));
+    } else if (!row && !isJson(value) && !NumericVariables.isRead(value)) {
+      List<Expression> converted = new ArrayList<>();
+      for (Expression candidate : candidates) {
+        converted.add(
+            needsNoConversion(value, candidate) && !isJson(candidate)
+                ? candidate
+                : isConstant(candidate) ? convertCandidate(value, candidate) : null);
+      }
+      if (!converted.contains(null)
+          && !DecimalComparisons.lackCommonType(
+              Stream.concat(Stream.of(value), converted.stream()).toList())) {
+        Expression found = CharComparisons.pad(coerced(new In(value, seq(converted))));
+        // The smallest BIGINT also stands for each string that equals no integer.
+        return mayHoldLimit(Operator.EQUAL, value) && candidates.stream().anyMatch(Terms::isString)
+            ? new And(
+                found,
+                new Or(
+                    new Not(new EqualTo(value, literal(Long.MIN_VALUE))),
+                    in(Decimals.decimal(value), candidates)))
+            : found;
+      }
+    }
+    return anyOf(candidates.stream().map(candidate -> equal(value, candidate)).toList());
+  }
+
+  private static Expression convertCandidate(Expression value, Expression candidate) {
+    if (isJson(candidate) || TemporalComparisons.comparesAsNumber(value, candidate)) {
+      return null;
+    } else if (Terms.isTime(value) && isString(candidate)) {
+      return TemporalComparisons.comparedTime(Operator.EQUAL, value, candidate);
+    }
+    return isDate(value) && isString(candidate) && !isConstant(value)
+        ? invoke(MySqlDates.class, "exactDate", DATE, comparedDatetime(candidate, DATETIME))
+        : convertConstant(Operator.EQUAL, value, candidate);
+  }
+
+  /** Returns a balanced disjunction, because Catalyst recurses into trees. */
+  static Expression anyOf(List<Expression> conditions) {
+    int half = conditions.size() / 2;
+    return half == 0
+        ? conditions.get(0)
+        : new Or(
+            anyOf(conditions.subList(0, half)), anyOf(conditions.subList(half, conditions.size())));
+  }
+
+  /** Builds an expression that returns one of its branches, which it receives in a common type. */
+  private static Expression choice(
+      List<Expression> branches, Function<List<Expression>, Expression> constructor) {
+    return DecimalComparisons.isWideChoice(branches)
+        ? WideDecimals.of(
+            constructor.apply(branches.stream().map(WideDecimals::digits).toList()), branches)
+        : Decimals.shown(coerced(constructor.apply(unify(branches))), branches);
+  }
+
+  private static Expression ifElse(Expression condition, List<Expression> branches) {
+    return choice(branches, values -> new If(condition, values.get(0), values.get(1)));
+  }
+
+  private static Expression coalesce(List<Expression> branches) {
+    return choice(branches, values -> new Coalesce(seq(values)));
+  }
+
+  /** Builds {@code CASE} from pairs of a condition and a value, followed by the default value. */
+  private static Expression caseWhen(List<Expression> parts) {
+    List<Expression> values = new ArrayList<>();
+    for (int i = 1; i < parts.size(); i += 2) {
+      values.add(parts.get(i));
+    }
+    values.add(parts.get(parts.size() - 1));
+    return choice(
+        values,
+        unified -> {
+          List<Tuple2<Expression, Expression>> branches = new ArrayList<>();
+          for (int i = 0; i < values.size() - 1; i++) {
+            branches.add(new Tuple2<>(truth(parts.get(2 * i)), unified.get(i)));
+          }
+          return new CaseWhen(seq(branches), Option.apply(unified.get(values.size() - 1)));
+        });
+  }
+
+  /** Spark would convert the default value to the type of the first argument. */
+  private static Expression shifted(CallArguments call) {
+    if (call.size() < 3) {
+      return spark(call.function(), call.all());
+    }
+    List<Expression> values = MySqlFunctions.unify(List.of(call.get(0), call.get(2)));
+    return spark(call.function(), values.get(0), call.get(1), values.get(1));
+  }
+
+  /** Spark's {@code greatest} and {@code least} skip NULL; MySQL's return it. */
+  private static Expression extreme(CallArguments call) {
+    if (DecimalComparisons.isWideChoice(call.all())) {
+      return choice(
+          call.all(),
+          values ->
+              values.stream()
+                  .reduce((left, right) -> WideDecimals.call(call.function(), left, right))
+                  .orElseThrow());
+    }
+    List<Expression> typed = call.all().stream().filter(value -> !isUntyped(value)).toList();
+    boolean datesAsText =
+        typed.stream().anyMatch(Terms::isDateOrTimestamp)
+            && typed.stream().anyMatch(Terms::isString);
+    Expression result =
+        datesAsText
+            ? text(
+                spark(
+                    call.function(),
+                    call.from(
+                        0,
+                        typed.stream().anyMatch(Terms::isTimestamp)
+                            ? Conversions::datetime
+                            : Conversions::date)))
+            : coerced(spark(call.function(), unify(call.all())));
+    List<Expression> nulls =
+        call.all().stream().filter(Expression::nullable).<Expression>map(IsNull::new).toList();
+    return Decimals.shown(
+        nulls.isEmpty() ? result : coerced(new If(anyOf(nulls), literal(null), result)), typed);
+  }
+
+  /** Returns the number of bounds before the first that exceeds a value, or -1 for NULL. */
+  private static Expression interval(Expression value, List<Expression> bounds) {
+    List<Expression> parts = new ArrayList<>(List.of(new IsNull(value), literal(-1)));
+    for (int i = 0; i < bounds.size(); i++) {
+      parts.add(compare(Operator.LESS, number(value), number(bounds.get(i))));
+      parts.add(literal(i));
+    }
+    parts.add(literal(bounds.size()));
+    return caseWhen(parts);
+  }
+
+  private static Expression field(Expression value, List<Expression> candidates) {
+    List<Expression> parts = new ArrayList<>();
+    for (Expression candidate : candidates) {
+      parts.add(equal(value, candidate));
+      parts.add(literal(parts.size() / 2 + 1));
+    }
+    parts.add(literal(0));
+    return caseWhen(parts);
+  }
+}

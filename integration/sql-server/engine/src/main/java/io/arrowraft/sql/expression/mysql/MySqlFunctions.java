@@ -1,0 +1,365 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+
+import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.sql.expression.limit.ConstantCall;
+import io.arrowraft.sql.expression.runtime.MySqlJson;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.table.evaluation.MySqlDecimals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
+import org.apache.spark.sql.catalyst.analysis.BinaryArithmeticWithDatetimeResolver$;
+import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
+import org.apache.spark.sql.catalyst.expressions.Add;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Ascending$;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
+import org.apache.spark.sql.catalyst.expressions.Coalesce;
+import org.apache.spark.sql.catalyst.expressions.Divide;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.ExpressionWithRandomSeed;
+import org.apache.spark.sql.catalyst.expressions.Generator;
+import org.apache.spark.sql.catalyst.expressions.HigherOrderFunction;
+import org.apache.spark.sql.catalyst.expressions.Multiply;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
+import org.apache.spark.sql.catalyst.expressions.OrderUtils;
+import org.apache.spark.sql.catalyst.expressions.SortOrder;
+import org.apache.spark.sql.catalyst.expressions.Subtract;
+import org.apache.spark.sql.catalyst.expressions.TimeZoneAwareExpression;
+import org.apache.spark.sql.catalyst.expressions.Unevaluable;
+import org.apache.spark.sql.catalyst.expressions.WindowFrame;
+import org.apache.spark.sql.catalyst.expressions.WindowFunction;
+import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
+import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateFunction;
+import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
+import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.Metadata;
+import scala.Option;
+
+/**
+ * Builds the resolved calls of MySQL's functions and operators. All arguments must be resolved.
+ * Thread-safe.
+ */
+public final class MySqlFunctions {
+  private static final FunctionRegistry FUNCTIONS = DialectRules.of(Dialect.MYSQL).functions();
+
+  /** The aggregates that Spark does not have under the same name. */
+  private static final Set<String> OWN_AGGREGATES =
+      Set.of(Terms.INTERNAL_PREFIX + "group_concat", "json_arrayagg", "json_objectagg");
+
+  /** A node needs at most a time zone, another class for dates, and casts of its operands. */
+  private static final int STEPS_MAX = 8;
+
+  private MySqlFunctions() {}
+
+  /** Calls a scalar function, whose name is in lower case. */
+  public static Expression call(String name, List<Expression> arguments) {
+    Expression call = build(name, operands(name, arguments));
+    if (call instanceof Generator || call instanceof HigherOrderFunction) {
+      throw SqlError.UNSUPPORTED.exception(
+          "The function %s requires Spark's dialect. Run SET arrowraft_dialect = 'spark'.", name);
+    }
+    return call instanceof WindowFunction
+        ? call
+        : FractionDigits.record(name, arguments, resolve(name, call));
+  }
+
+  /** Applies an operator, such as {@code =}. */
+  public static Expression operator(String symbol, Expression... operands) {
+    return call(Terms.INTERNAL_PREFIX + symbol, List.of(operands));
+  }
+
+  /** A wide decimal need not fit its type if only its presence matters. */
+  private static List<Expression> operands(String function, List<Expression> arguments) {
+    return function.equals("isnull") || function.equals("count")
+        ? arguments.stream().map(MySqlFunctions::allDigits).toList()
+        : arguments;
+  }
+
+  private static Expression build(String name, List<Expression> arguments) {
+    var builder = FUNCTIONS.lookupFunctionBuilder(FunctionTable.identifier(name));
+    if (builder.isEmpty()) {
+      throw SqlError.UNKNOWN_FUNCTION.exception("FUNCTION %s does not exist", name);
+    }
+    return builder.get().apply(seq(arguments));
+  }
+
+  public static boolean isAggregate(String name) {
+    String prefix = FunctionTable.SPARK_PREFIX;
+    String sparkName = name.startsWith(prefix) ? name.substring(prefix.length()) : name;
+    return OWN_AGGREGATES.contains(name)
+        || (!name.equals("grouping")
+            && FunctionRegistry.builtin()
+                .lookupFunction(FunctionTable.identifier(sparkName))
+                .exists(function -> "agg_funcs".equals(function.getGroup())));
+  }
+
+  /**
+   * Returns the attribute that stands for an aggregate or window function in its own query block.
+   */
+  public static Attribute resultOf(Alias function) {
+    Attribute result = function.toAttribute();
+    result.setTagValue(TemporalComparisons.FUNCTION_RESULT, true);
+    return result;
+  }
+
+  /** Returns whether an aggregate lists its values, so that it accepts sort keys. */
+  public static boolean collectsValues(String name) {
+    return OWN_AGGREGATES.contains(name);
+  }
+
+  /** Calls an aggregate or window function. Its result must be passed to {@link #finish}. */
+  public static Expression aggregate(
+      String name, List<Expression> arguments, boolean distinct, List<SortOrder> order) {
+    List<Expression> operands =
+        distinct
+            ? arguments.stream().map(value -> distinctOperand(name, value)).toList()
+            : operands(name, arguments);
+    Expression call = ConstantCall.unwrap(build(name, operands));
+    if (call instanceof WindowFunction) {
+      return call;
+    } else if (!call.exists(AggregateFunction.class::isInstance)) {
+      throw SqlError.SYNTAX.exception("%s is neither an aggregate nor a window function.", name);
+    }
+    List<SortOrder> keys =
+        distinct && call instanceof ListAgg ? distinctOrder(arguments, order) : order;
+    return call.transformUp(
+        everywhere(
+            node -> {
+              if (!(node instanceof AggregateFunction)) {
+                return node;
+              }
+              Expression sorted =
+                  keys.isEmpty() ? node : ((ListAgg) node).withOrderingWithinGroup(seq(keys));
+              return ((AggregateFunction) resolve(name, sorted))
+                  .toAggregateExpression(distinct, Option.empty());
+            }));
+  }
+
+  /** The sum of a wide decimal would remove the duplicates from each group of its digits. */
+  private static Expression distinctOperand(String function, Expression value) {
+    return switch (function) {
+      case "count" -> groupingKey(value);
+      case "sum", "avg" ->
+          WideDecimals.isWide(value) ? Decimals.shown(Terms.copy(value), List.of(value)) : value;
+      default -> value;
+    };
+  }
+
+  /**
+   * {@code DISTINCT} also compares the sort keys. With all arguments among them, it distinguishes
+   * (1, 23) from (12, 3). The last argument is the separator.
+   */
+  private static List<SortOrder> distinctOrder(List<Expression> arguments, List<SortOrder> order) {
+    List<Expression> parts =
+        arguments.subList(0, arguments.size() - 1).stream().map(MySqlFunctions::sortKey).toList();
+    if (order.stream().anyMatch(key -> Trees.indexOf(key.child(), parts) < 0)) {
+      throw SqlError.UNSUPPORTED.exception(
+          "GROUP_CONCAT with DISTINCT can sort only by its own arguments.");
+    }
+    List<SortOrder> keys = new ArrayList<>(order);
+    // Without ORDER BY, MySQL returns the distinct values in ascending order.
+    if (parts.size() > 1 || order.isEmpty()) {
+      parts.forEach(
+          part ->
+              keys.add(
+                  new SortOrder(part, Ascending$.MODULE$, NullsFirst$.MODULE$, seq(List.of()))));
+    }
+    return keys;
+  }
+
+  /**
+   * Replaces Spark's aggregate and window functions in a call with their results. {@code AVG}, for
+   * example, consists of a sum and a count.
+   */
+  public static Expression finish(Expression call, UnaryOperator<Expression> result) {
+    return call instanceof AggregateExpression || call instanceof WindowFunction
+        ? result.apply(call)
+        : call.mapChildren(part -> finish(part, result));
+  }
+
+  /**
+   * Sets the modes of the expressions that are built for the current statement.
+   *
+   * @param strict whether the statement fails where a query would add a warning
+   * @param reportsDivision whether a division by zero is reported at all
+   * @param signedSubtraction whether a difference of unsigned integers is signed
+   */
+  public static void setModes(boolean strict, boolean reportsDivision, boolean signedSubtraction) {
+    SQLConf.get().setConfString(Terms.SIGNED_SUBTRACTION, Boolean.toString(signedSubtraction));
+    int severity = strict ? Warnings.FAIL : Warnings.WARN;
+    SQLConf.get().setConfString(Terms.INVALID_VALUE, Integer.toString(severity));
+    SQLConf.get()
+        .setConfString(
+            Terms.DIVISION_BY_ZERO, Integer.toString(reportsDivision ? severity : Warnings.IGNORE));
+  }
+
+  /** Returns whether a value is a BIGINT UNSIGNED, which has the type of a decimal. */
+  public static boolean isUnsigned(Expression value) {
+    return Decimals.isUnsigned(value);
+  }
+
+  /** Returns the metadata for a computed column, if operators depend on more than its type. */
+  public static Option<Metadata> metadata(Expression value) {
+    return value instanceof NamedExpression || !value.resolved()
+        ? Option.empty()
+        : Option.apply(
+            DeclaredColumns.derivedType(value).map(DeclaredType::toMetadata).orElse(null));
+  }
+
+  /** Returns a quotient with the digits that operators use, or any other value unchanged. */
+  public static Expression precise(Expression value) {
+    return Decimals.precise(value);
+  }
+
+  /** Like {@link #precise}, but also returns the digits of a wide decimal, as a binary string. */
+  public static Expression allDigits(Expression value) {
+    return WideDecimals.isWide(value) ? WideDecimals.digits(value) : precise(value);
+  }
+
+  /** Reverses {@link #allDigits}, given its argument or a column that holds that. */
+  public static Expression shown(Expression digits, Expression original) {
+    if (!Terms.isDecimal(original)) {
+      return digits;
+    }
+    return Terms.isBinary(digits)
+        ? WideDecimals.withDigits(original, digits)
+        : Decimals.shown(digits, List.of(original));
+  }
+
+  /** Makes the hidden digits of a quotient part of its value. */
+  public static Expression withAllDigitsShown(Expression quotient) {
+    return WideDecimals.isWide(quotient)
+        ? WideDecimals.of(
+            WideDecimals.digits(quotient), MySqlDecimals.SCALE_MAX, MySqlDecimals.SCALE_MAX)
+        : precise(quotient);
+  }
+
+  /** Returns a quotient with all its digits, and makes arithmetic on doubles fail on overflow. */
+  public static Expression forStorage(Expression value) {
+    if (NumericVariables.isRead(value) && !Terms.isDecimal(value)) {
+      // A column reads the variable in its initial type, whichever type the column has.
+      return Terms.copy(value);
+    }
+    return value instanceof BinaryArithmetic && Terms.isFloating(value)
+        ? finite(value)
+        : precise(value);
+  }
+
+  /** Makes a DOUBLE fail if it has overflowed. */
+  public static Expression finite(Expression value) {
+    return MySqlArithmetic.finite(value);
+  }
+
+  /** Marks a binary literal whose bytes are the digits of a number, even if they spell another. */
+  public static Expression asDigits(Expression literal) {
+    literal.setTagValue(Conversions.DIGITS, true);
+    return literal;
+  }
+
+  /** Converts a value to a number. */
+  public static Expression number(Expression value) {
+    return Conversions.number(value);
+  }
+
+  /** Returns the value by which another is sorted, such as the number of an ENUM or a SET. */
+  public static Expression sortKey(Expression value) {
+    return Terms.isJson(value)
+        ? Terms.invoke(MySqlJson.class, "sortKey", Terms.BINARY, value)
+        : DeclaredColumns.numbered(value);
+  }
+
+  /** Converts a value for a user variable, which holds dates, times and JSON as strings. */
+  public static Expression forVariable(Expression value) {
+    return Terms.isDateOrTimestamp(value) || Terms.isTime(value) || Terms.isJson(value)
+        ? Conversions.text(value)
+        : value;
+  }
+
+  /** Converts a value to a type, as for storage in a column. */
+  public static Expression assign(Expression value, DataType type) {
+    return operator("assign", value, Terms.nullOf(type));
+  }
+
+  /** Converts the values that one column of a set operation combines to their common type. */
+  public static List<Expression> unify(List<Expression> values) {
+    List<Expression> converted =
+        values.stream().map(Expression::dataType).distinct().count() == 1
+            ? values
+            : list(resolve("UNION", new Coalesce(seq(Conversions.unify(values)))).children());
+    return converted.stream()
+        .map(
+            DeclaredColumns.areUnsigned(converted)
+                ? DeclaredColumns::plainUnsigned
+                : DeclaredColumns::plain)
+        .map(value -> FractionDigits.shared(value, values))
+        .map(value -> Decimals.shown(value, values))
+        .toList();
+  }
+
+  /** Returns a value that Catalyst can group by, and that is equal exactly if the given one is. */
+  public static Expression groupingKey(Expression value) {
+    if (Terms.isJson(value)) {
+      return Terms.invoke(MySqlJson.class, "groupingKey", Terms.STRING, value);
+    } else if (!OrderUtils.isOrderable(value.dataType())) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Rows cannot be grouped by a value of type %s.", value.dataType().sql());
+    }
+    return value;
+  }
+
+  private static Expression step(Expression node) {
+    if (node instanceof TimeZoneAwareExpression zoned && zoned.timeZoneId().isEmpty()) {
+      return (Expression) zoned.withTimeZone(Terms.sessionZone());
+    }
+    boolean mayHaveDates =
+        node instanceof Add
+            || node instanceof Subtract
+            || node instanceof Multiply
+            || node instanceof Divide;
+    return Terms.coerced(
+        mayHaveDates ? BinaryArithmeticWithDatetimeResolver$.MODULE$.resolve(node) : node);
+  }
+
+  private static Expression seeded(Expression node) {
+
+    return node instanceof ExpressionWithRandomSeed random && !random.seedExpression().resolved()
+        ? random.withNewSeed(ThreadLocalRandom.current().nextLong())
+        : node;
+  }
+
+  /** Adds the implicit casts and time zones that Spark's expressions need, or fails. */
+  public static Expression resolve(String name, Expression call) {
+    Expression node = call;
+    for (int step = 0; step < STEPS_MAX && !node.resolved(); step++) {
+      node = seeded(node).mapChildren(child -> resolve(name, child));
+      node = step(node);
+    }
+    if (!node.resolved()) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "Incorrect arguments to %s: it does not accept these values of the types %s.",
+          name.replace(Terms.INTERNAL_PREFIX, "").toUpperCase(Locale.ROOT),
+          list(node.children()).stream()
+              .filter(
+                  child ->
+                      !(child instanceof Unevaluable && child.children().nonEmpty())
+                          && !(child instanceof WindowFrame))
+              .map(child -> child.dataType().sql())
+              .toList());
+    }
+    return node;
+  }
+}
