@@ -41,6 +41,7 @@
     <module>pd</module>
     <module>coprocessor-arrow/read</module>
     <module>spark-connector/connector</module>
+    <module>spark-connector/runtime</module>
     <module>integration/tools/embedded</module>
     <module>kv-cluster/client/backup</module>
     <module>integration/tools/dashboard</module>
@@ -112,15 +113,18 @@
     <postgresql.version>42.7.15</postgresql.version>
 
     <record-builder.version>52</record-builder.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- A module may narrow this only if its dependencies or generated code cause warnings. -->
     <javac.lint>-Xlint:cast,dep-ann,deprecation,divzero,empty,fallthrough,finally,overloads,overrides,rawtypes,removal,static,unchecked,varargs</javac.lint>
     <javac.werror>-Werror</javac.werror>
+    <!-- Annotation processing enters all sources several times. A module that uses @RecordBuilder overrides this. -->
+    <javac.processing>-proc:none</javac.processing>
     <javadoc.doclint>all,-missing</javadoc.doclint>
     <jvm.opens>--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/java.net=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/sun.nio.cs=ALL-UNNAMED --add-opens=java.base/sun.security.action=ALL-UNNAMED --add-opens=java.base/sun.util.calendar=ALL-UNNAMED</jvm.opens>
-    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:DefaultCharset:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:OperatorPrecedence:ERROR -Xep:ReferenceEquality:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:BoxedPrimitiveEquality:ERROR -Xep:EqualsGetClass:OFF -Xep:ClassCanBeStatic:ERROR -Xep:ArrayEquals:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnnecessaryParentheses:OFF</errorprone.plugin>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:DefaultCharset:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:OperatorPrecedence:ERROR -Xep:ReferenceEquality:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:BoxedPrimitiveEquality:ERROR -Xep:EqualsGetClass:OFF -Xep:ClassCanBeStatic:ERROR -Xep:ArrayEquals:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnnecessaryParentheses:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.plugin>
 
     <!-- The fast tier. The profiles `it` and `nightly` override these; see integration/docs/project/testing.md. -->
     <javac.plugin>-XDnoPlugin</javac.plugin>
@@ -170,6 +174,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-columnar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-simulation</artifactId><version>${project.version}</version></dependency>
@@ -363,6 +368,7 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>${javac.lint}</arg>
               <arg>${javac.werror}</arg>
+              <arg>${javac.processing}</arg>
               <arg>${javac.plugin}</arg>
               <arg>${javac.doclint}</arg>
               <arg>-Xdoclint/package:-io.arrowraft.proto,-io.arrowraft.proto.*,-io.arrowraft.coprocessor.plan.proto,-io.arrowraft.table.proto,-io.arrowraft.catalog.proto,-gg.jte.generated.*</arg>
@@ -371,8 +377,8 @@
               <path>
                 <groupId>com.google.errorprone</groupId>
                 <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
+                <version>${errorprone.version}</version></path>
+              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
               <path>
                 <groupId>io.soabase.record-builder</groupId>
                 <artifactId>record-builder-processor</artifactId>

@@ -12,6 +12,10 @@
   <artifactId>arrowraft-pd</artifactId>
   <name>Arrowraft :: pd</name>
   <description>Placement driver</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft</artifactId></dependency>

@@ -12,6 +12,10 @@
   <artifactId>arrowraft-coprocessor-plan</artifactId>
   <name>Arrowraft :: coprocessor-plan</name>
   <description>Plan nodes and expressions that a client sends to a coprocessor, and their codec</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId></dependency>

@@ -12,6 +12,10 @@
   <artifactId>arrowraft-coprocessor-read</artifactId>
   <name>Arrowraft :: coprocessor-read</name>
   <description>Reads key ranges from the coprocessors of their regions as Arrow batches</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId></dependency>

@@ -7,7 +7,7 @@ here="$home/integration/dist"
 
 version=$(sed -n 's/.*<version>\(.*\)<\/version>.*/\1/p' "$home/pom.xml" | head -n 1)
 name="arrowraft-$version"
-connector="arrowraft-spark-connector-$version-shaded.jar"
+connector="arrowraft-spark-runtime-$version.jar"
 mkdir -p "$2"
 target=$(CDPATH='' cd -- "$2" && pwd -P)
 work=$(mktemp -d "$target/.dist-XXXXXX")
@@ -36,7 +36,7 @@ unset IFS
 set +f
 printf '%s\n' "$class_path" >"$root/lib/class-path"
 
-cp "$home/spark-connector/connector/target/$connector" "$root/spark/"
+cp "$home/spark-connector/runtime/target/$connector" "$root/spark/"
 cp -R "$home/integration/tools/cli/src/main/dashboards" "$root/dashboards"
 cp "$home/LICENSE" "$home/NOTICE" "$home/integration/tools/cli/target/THIRD-PARTY.txt" "$root/"
 cp -R "$home/integration/docs" "$root/docs"

@@ -8,8 +8,8 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 class ConnectorJar(BuildHookInterface):
     def initialize(self, version, build_data):
         repository = Path(self.root, "../..").resolve()
-        target = repository / "spark-connector/connector/target"
-        jars = sorted(target.glob("arrowraft-spark-connector-*-shaded.jar"))
+        target = repository / "spark-connector/runtime/target"
+        jars = sorted(target.glob("arrowraft-spark-runtime-*.jar"))
         if len(jars) != 1:
             raise SystemExit(
                 f"Expected one shaded connector jar in {target}, but found {len(jars)}. "

@@ -36,16 +36,7 @@
       </exclusions>
     </dependency>
     <!-- Like users, the tests see only the shaded jar and none of its dependencies. -->
-    <dependency>
-      <groupId>io.arrowraft</groupId>
-      <artifactId>arrowraft-spark-connector</artifactId>
-      <version>${project.version}</version>
-      <classifier>shaded</classifier>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-runtime</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-hive_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <!-- The Spark Connect server and client, in one jar that depends only on Spark. -->

@@ -14,6 +14,8 @@
   <description>Deterministic simulator, fault models and checkers</description>
 
   <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
     <!-- Not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

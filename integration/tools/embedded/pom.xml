@@ -12,6 +12,10 @@
   <artifactId>arrowraft-embedded</artifactId>
   <name>Arrowraft :: embedded</name>
   <description>An in-process cluster for tests, served over gRPC on free ports</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-server</artifactId></dependency>

@@ -12,6 +12,10 @@
   <artifactId>arrowraft-backup</artifactId>
   <name>Arrowraft :: backup</name>
   <description>Backup of a cluster into a directory or object storage, and restore from it</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId></dependency>

@@ -12,6 +12,10 @@
   <artifactId>arrowraft-tables</artifactId>
   <name>Arrowraft :: tables</name>
   <description>Table layer: the catalog, schema changes and the write path</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-kv-client</artifactId></dependency>

@@ -14,6 +14,8 @@
   <description>Values, options and errors of the Java API</description>
 
   <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
     <!-- The Javadoc jar shows only the supported API. -->
     <excludePackageNames>io.arrowraft.client.layout</excludePackageNames>
   </properties>

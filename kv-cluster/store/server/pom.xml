@@ -12,6 +12,10 @@
   <artifactId>arrowraft-server</artifactId>
   <name>Arrowraft :: server</name>
   <description>Storage node</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-raft</artifactId></dependency>

@@ -12,6 +12,10 @@
   <artifactId>arrowraft-storage</artifactId>
   <name>Arrowraft :: storage</name>
   <description>RocksDB storage engine, MVCC, transaction commands, Raft log engine</description>
+  <properties>
+    <!-- Enables @RecordBuilder. -->
+    <javac.processing>-XDrunProcessors</javac.processing>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId></dependency>

@@ -50,7 +50,7 @@ def select(spark: SparkSession, system: System) -> None:
 
 
 def connector_jar() -> Path:
-    jars = sorted((HOME / "spark-connector/connector/target").glob("*-shaded.jar"))
+    jars = sorted((HOME / "spark-connector/runtime/target").glob("arrowraft-spark-runtime-*.jar"))
     if len(jars) != 1:
         raise SystemExit("The connector jar is missing. Run `mvn -DskipTests package` first.")
     return jars[0]

@@ -49,7 +49,7 @@ class DistIT {
     }
     assertThat(moved.resolve("README.md")).content().doesNotContain("@version@");
     assertThat(moved.resolve("dashboards/arrowraft-dashboard.json")).exists();
-    assertThat(only(moved.resolve("spark"), "arrowraft-spark-connector-*-shaded.jar")).exists();
+    assertThat(only(moved.resolve("spark"), "arrowraft-spark-runtime-*.jar")).exists();
 
     int[] ports = LocalCluster.freePorts(2);
     try (LocalCluster cluster =

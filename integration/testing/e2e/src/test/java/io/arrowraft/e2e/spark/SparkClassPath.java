@@ -55,7 +55,7 @@ final class SparkClassPath {
   /** Returns the shaded connector jar, the only file that a user adds to Spark. */
   static Path connector() {
     return elements()
-        .filter(element -> element.getFileName().toString().endsWith("-shaded.jar"))
+        .filter(element -> element.getFileName().toString().startsWith("arrowraft-spark-runtime-"))
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("the shaded jar is not on the class path"));
   }

@@ -56,7 +56,7 @@ class SparkPlansIT extends SparkClusterTestBase {
                 .getCodeSource()
                 .getLocation()
                 .getPath())
-        .endsWith("-shaded.jar");
+        .matches(".*/arrowraft-spark-runtime-[^/]+\\.jar");
     // The plain client and the connector's shaded client coexist on the class path.
     assertThat(Class.forName("io.arrowraft.spark.shaded.catalog.AsyncClient"))
         .isNotEqualTo(io.arrowraft.catalog.AsyncClient.class);
