@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One PySpark version in its own virtual environment, together with the {@code spark-connector/python}
- * package.
+ * One PySpark version in its own virtual environment, together with the {@code
+ * spark-connector/python} package.
  */
 final class PySpark {
   /** The version that the manual's commands install, and whose output the manual shows. */

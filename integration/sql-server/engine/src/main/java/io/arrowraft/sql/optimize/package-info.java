@@ -1,11 +1,11 @@
 /**
  * Turns a statement into an optimized Catalyst plan, and caches the plan for all sessions.
  *
- * <p>{@link io.arrowraft.sql.optimize.SqlPlanner} takes the values out of a statement and looks up the
- * remaining template in {@code PlanCache}. On a miss, the dialect's {@link
- * io.arrowraft.sql.optimize.StatementPlanner} resolves it, and {@link io.arrowraft.sql.optimize.Planning}
- * optimizes it, with the few rules of {@code BlockOptimizer} if it is simple. For Spark's dialect
- * and for views, the steps are:
+ * <p>{@link io.arrowraft.sql.optimize.SqlPlanner} takes the values out of a statement and looks up
+ * the remaining template in {@code PlanCache}. On a miss, the dialect's {@link
+ * io.arrowraft.sql.optimize.StatementPlanner} resolves it, and {@link
+ * io.arrowraft.sql.optimize.Planning} optimizes it, with the few rules of {@code BlockOptimizer} if
+ * it is simple. For Spark's dialect and for views, the steps are:
  *
  * <ol>
  *   <li>{@code SyntaxRewrites} and {@code LockingClauses} on the tokens, and {@code TokenParser};

@@ -508,7 +508,9 @@ class ReplicationCasesIT {
               "1");
       new ExternalProgram("python3")
           .in(Path.of("target"), environment)
-          .run(HOME.resolve("integration/sql-server/mysql/src/test/applications/wordpress.py").toString())
+          .run(
+              HOME.resolve("integration/sql-server/mysql/src/test/applications/wordpress.py")
+                  .toString())
           .success();
       db.assertEqual();
       assertThat(db.notes)

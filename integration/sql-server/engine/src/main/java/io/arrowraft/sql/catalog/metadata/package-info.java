@@ -6,12 +6,12 @@
  *
  * <ol>
  *   <li>{@link io.arrowraft.sql.catalog.metadata.CatalogReader} lists and resolves names.
- *   <li>{@link io.arrowraft.sql.catalog.type.DeclaredType}, {@code ColumnDescription} and {@code TableKey}
- *       express a schema in MySQL's terms.
- *   <li>{@link io.arrowraft.sql.catalog.metadata.SystemTables} connects the declared system tables to their
- *       rows.
- *   <li>{@link io.arrowraft.sql.catalog.metadata.ShowCommands} turns a statement into a query on them
- *       ({@code Listing}), or formats one definition ({@code DefinitionReports}).
+ *   <li>{@link io.arrowraft.sql.catalog.type.DeclaredType}, {@code ColumnDescription} and {@code
+ *       TableKey} express a schema in MySQL's terms.
+ *   <li>{@link io.arrowraft.sql.catalog.metadata.SystemTables} connects the declared system tables
+ *       to their rows.
+ *   <li>{@link io.arrowraft.sql.catalog.metadata.ShowCommands} turns a statement into a query on
+ *       them ({@code Listing}), or formats one definition ({@code DefinitionReports}).
  * </ol>
  *
  * <p>Invariants:

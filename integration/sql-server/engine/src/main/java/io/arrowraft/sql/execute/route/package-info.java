@@ -11,7 +11,8 @@
  *       rows ({@code ScanRows}) or as Arrow batches ({@code ScanBatches}). {@code PipelineRows}
  *       reads its vectorized joins, aggregations and sorts. {@code TransactionWrites} gives the
  *       scans the uncommitted rows.
- *   <li>{@code SparkRoute} hands a plan to the application in {@link io.arrowraft.sql.execute.route.spark}.
+ *   <li>{@code SparkRoute} hands a plan to the application in {@link
+ *       io.arrowraft.sql.execute.route.spark}.
  *   <li>{@code AnalyticsQueue} and {@code AnalyticalRun} admit and cancel the work of both routes.
  * </ol>
  *

@@ -1,6 +1,7 @@
 /**
  * Converts values for assignment to a column, as MySQL does. {@code INSERT}, {@code UPDATE},
- * constant defaults and table copies all use {@link io.arrowraft.sql.expression.assign.ColumnConversion}.
+ * constant defaults and table copies all use {@link
+ * io.arrowraft.sql.expression.assign.ColumnConversion}.
  *
  * <ol>
  *   <li>A conversion returns the closest value that the column can hold, and reports each

@@ -3,10 +3,11 @@
  *
  * <p>Many names and operators are valid in both MySQL and Spark SQL, but return different values.
  * In MySQL's dialect each of them has MySQL's meaning, fails, or is listed in the manual page
- * {@code mysql-differences.md}. The binder calls {@link io.arrowraft.sql.expression.mysql.MySqlFunctions}
- * for each operator and function, once the types of its arguments are known. The {@code
- * FunctionTable} returns the final expression: {@code mysql$=(a, 1)} becomes {@code a = true} if
- * {@code a} is a boolean. Read {@code Conversions} and {@code Decimals} next.
+ * {@code mysql-differences.md}. The binder calls {@link
+ * io.arrowraft.sql.expression.mysql.MySqlFunctions} for each operator and function, once the types
+ * of its arguments are known. The {@code FunctionTable} returns the final expression: {@code
+ * mysql$=(a, 1)} becomes {@code a = true} if {@code a} is a boolean. Read {@code Conversions} and
+ * {@code Decimals} next.
  *
  * <p>Invariants:
  *

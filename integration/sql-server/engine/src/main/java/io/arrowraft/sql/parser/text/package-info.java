@@ -1,8 +1,9 @@
 /**
  * Splits SQL text into tokens, by the lexical rules of MySQL or of Spark SQL.
  *
- * <p>Read {@link io.arrowraft.sql.parser.text.SqlText}, {@link io.arrowraft.sql.parser.text.Token} and {@code
- * Lexer}. {@link io.arrowraft.sql.parser.text.TokenCursor} serves the parsers of small statements.
+ * <p>Read {@link io.arrowraft.sql.parser.text.SqlText}, {@link io.arrowraft.sql.parser.text.Token}
+ * and {@code Lexer}. {@link io.arrowraft.sql.parser.text.TokenCursor} serves the parsers of small
+ * statements.
  *
  * <ol>
  *   <li>Lexing takes linear time and does not recurse. Nesting is limited here, before any

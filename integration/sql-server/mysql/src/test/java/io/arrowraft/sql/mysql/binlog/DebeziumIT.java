@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DebeziumIT {
   private static final Path POM =
       Path.of(
-          System.getProperty("arrowraft.home"), "integration/sql-server/mysql/src/test/debezium/pom.xml");
+          System.getProperty("arrowraft.home"),
+          "integration/sql-server/mysql/src/test/debezium/pom.xml");
   private static final Path LIBRARIES = Path.of("target", "debezium").toAbsolutePath();
   private static final String CLASS_PATH = LIBRARIES + "/*";
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
