@@ -47,6 +47,7 @@
     <module>integration/tools/dashboard</module>
     <module>integration/testing/simulation</module>
     <module>integration/tools/tpch</module>
+    <module>integration/sql-server/parser</module>
     <module>integration/sql-server/engine</module>
     <module>integration/sql-server/mysql</module>
     <module>integration/sql-server/flight</module>
@@ -180,6 +181,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-examples</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-parser</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-mysql</artifactId><version>${project.version}</version></dependency>

@@ -15,6 +15,7 @@
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tables</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-parser</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-config</artifactId></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>

@@ -2,9 +2,9 @@ package io.arrowraft.sql;
 
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.TokenCursor;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.bind;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.HashMap;

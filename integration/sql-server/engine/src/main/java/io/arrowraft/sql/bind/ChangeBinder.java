@@ -6,10 +6,10 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.WritePlan;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.From;
-import io.arrowraft.sql.parser.Query;
-import io.arrowraft.sql.parser.Statement;
+import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.From;
+import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -28,13 +28,13 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 final class ChangeBinder {
   private final QueryBinder queries;
   private final Planning planning;
-  private final Statement.Change change;
+  private final DataStatement.Change change;
   private final Query.Select select;
   private final Scope scope;
   private final boolean joined;
   private final List<From.Table> tables = new ArrayList<>();
 
-  ChangeBinder(QueryBinder queries, Statement.Change change) {
+  ChangeBinder(QueryBinder queries, DataStatement.Change change) {
     this.queries = queries;
     this.planning = queries.planning();
     this.change = change;

@@ -13,8 +13,8 @@ import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.WritePlan.ColumnInput;
 import io.arrowraft.sql.optimize.dml.InsertTarget;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.Statement;
+import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ final class ColumnValues {
    */
   void update(
       TableSchema table,
-      Statement.Assignment assignment,
+      DataStatement.Assignment assignment,
       List<ColumnInput> inputs,
       boolean joined) {
     FromColumns.Entry target = target(block.columns, assignment.column());

@@ -7,7 +7,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.correlation.FirstOccurrence;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
-import io.arrowraft.sql.parser.Query;
+import io.arrowraft.sql.parser.tree.query.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.bind;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.optimize.Planning;
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

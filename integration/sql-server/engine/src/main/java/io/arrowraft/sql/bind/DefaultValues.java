@@ -5,7 +5,7 @@ import static io.arrowraft.spark.shared.catalyst.Trees.list;
 import io.arrowraft.spark.shared.types.CatalystValues;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnValue;

@@ -7,11 +7,13 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.SessionCall;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.Query;
+import io.arrowraft.sql.parser.text.LiteralValue;
+import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.table.ZeroDates;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,7 @@ import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.expressions.WindowFunction;
 import org.apache.spark.sql.catalyst.expressions.With;
 import org.apache.spark.sql.internal.SQLConf;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DateType;
 import org.apache.spark.sql.types.StructType;
@@ -149,8 +152,11 @@ final class ExpressionBinder {
 
   private Expression single(Expr written) {
     if (written instanceof Expr.Constant constant) {
-      Literal literal = new Literal(constant.value().value(), constant.value().type());
-      return constant.digits() ? MySqlFunctions.asDigits(literal) : literal;
+      SqlValue value = SqlValue.ofLiteral(constant.value());
+      Literal literal = new Literal(value.value(), value.type());
+      return constant.value() instanceof LiteralValue.Binary binary && binary.numeric()
+          ? MySqlFunctions.asDigits(literal)
+          : literal;
     } else if (written instanceof Expr.Parameter parameter) {
       return planning.parameter(parameter.slot());
     } else if (written instanceof Expr.Variable variable) {
@@ -205,6 +211,10 @@ final class ExpressionBinder {
           "DISTINCT requires an aggregate function, and %s is none.", name);
     } else if (name.equals("values") || name.equals("value")) {
       return proposed(call);
+    } else if (name.equals(Expr.OPERATOR + "assign")) {
+      List<Expression> given = values(call.arguments());
+      return MySqlFunctions.operator(
+          "assign", given.get(0), new Literal(null, DataType.fromJson(given.get(1).toString())));
     } else if (name.equals("default")) {
       return queries.defaults().of(call, block);
     } else if (name.equals("grouping")) {

@@ -2,13 +2,14 @@ package io.arrowraft.sql.bind;
 
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
+import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.Planning;
-import io.arrowraft.sql.parser.From;
-import io.arrowraft.sql.parser.Query;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.tree.query.From;
+import io.arrowraft.sql.parser.tree.query.Query;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -157,7 +158,16 @@ final class FromBinder {
     LogicalPlan locked = Projection.isMerged(rows) ? Projection.unrounded(rows) : rows;
     for (Query.Lock lock : locks) {
       if (lock.tables().isEmpty() || lock.tables().stream().anyMatch(alias::equalsIgnoreCase)) {
-        locked = Planning.lock(locked, lock.policy());
+        locked =
+            Planning.lock(
+                locked,
+                lock.skipLocked()
+                    ? LockWaitPolicy.SKIP_LOCKED
+                    : lock.timeout() == null
+                        ? LockWaitPolicy.WAIT
+                        : lock.timeout().isZero()
+                            ? LockWaitPolicy.NOWAIT
+                            : LockWaitPolicy.waitAtMost(lock.timeout()));
       }
     }
     LogicalPlan table = SubqueryAlias$.MODULE$.apply(alias, locked);

@@ -16,9 +16,9 @@ import io.arrowraft.sql.optimize.WritePlan.UpsertArgument;
 import io.arrowraft.sql.optimize.WritePlan.UpsertArgument.Origin;
 import io.arrowraft.sql.optimize.WritePlan.Values;
 import io.arrowraft.sql.optimize.dml.InsertTarget;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.Query;
-import io.arrowraft.sql.parser.Statement;
+import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -39,14 +39,14 @@ import org.apache.spark.sql.types.DecimalType;
 /** Plans an {@code INSERT} or {@code REPLACE}. */
 final class InsertBinder {
   private final QueryBinder queries;
-  private final Statement.Insert insert;
+  private final DataStatement.Insert insert;
   private final InsertTarget target;
   private final TableSchema table;
 
   /** The values that {@code ON DUPLICATE KEY UPDATE} can read, with their places. */
   private final Map<Attribute, UpsertArgument> arguments = new LinkedHashMap<>();
 
-  InsertBinder(QueryBinder queries, Statement.Insert insert) {
+  InsertBinder(QueryBinder queries, DataStatement.Insert insert) {
     this.queries = queries;
     this.insert = insert;
     OnDuplicate action =
@@ -190,7 +190,7 @@ final class InsertBinder {
     block.proposed = rowOf(Origin.PROPOSED, table.name());
     ColumnValues values = new ColumnValues(queries, block);
     List<ColumnInput> inputs = new ArrayList<>();
-    for (Statement.Assignment assignment : insert.updates()) {
+    for (DataStatement.Assignment assignment : insert.updates()) {
       ColumnValues.target(existing, assignment.column());
       values.update(table, assignment, inputs, false);
     }

@@ -9,11 +9,11 @@ import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.optimize.SessionQuery;
 import io.arrowraft.sql.optimize.StatementPlanner;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.Query;
-import io.arrowraft.sql.parser.Statement;
 import io.arrowraft.sql.parser.StatementParser;
 import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.session.SqlMode;
 import java.util.List;
 import java.util.Map;
@@ -29,18 +29,18 @@ import scala.Option;
 public final class MySqlPlanner implements StatementPlanner {
   @Override
   public PlannedStatement plan(List<Token> tokens, Planning planning) {
-    Statement statement = StatementParser.parse(planning.text(), tokens);
+    DataStatement statement = StatementParser.parse(planning.text(), tokens);
     MySqlFunctions.setModes(
         planning.isStrict() && failsOnInvalidValues(statement),
         planning.hasMode(SqlMode.ERROR_FOR_DIVISION_BY_ZERO),
         planning.hasMode(SqlMode.NO_UNSIGNED_SUBTRACTION));
     QueryBinder queries = new QueryBinder(planning);
-    if (statement instanceof Statement.Insert insert) {
+    if (statement instanceof DataStatement.Insert insert) {
       return new InsertBinder(queries, insert).plan();
-    } else if (statement instanceof Statement.Change change) {
+    } else if (statement instanceof DataStatement.Change change) {
       return new ChangeBinder(queries, change).plan();
     }
-    Statement.Read read = (Statement.Read) statement;
+    DataStatement.Read read = (DataStatement.Read) statement;
     queries.setDestination(
         read.query(), read.into() == null ? Destination.CLIENT : Destination.VARIABLES);
     LogicalPlan bound =
@@ -106,9 +106,9 @@ public final class MySqlPlanner implements StatementPlanner {
             Option.empty()));
   }
 
-  private static boolean failsOnInvalidValues(Statement statement) {
-    return (statement instanceof Statement.Insert insert && !insert.ignore())
-        || (statement instanceof Statement.Change change && !change.ignore());
+  private static boolean failsOnInvalidValues(DataStatement statement) {
+    return (statement instanceof DataStatement.Insert insert && !insert.ignore())
+        || (statement instanceof DataStatement.Change change && !change.ignore());
   }
 
   /** Infinity propagates, so checking only the results keeps the operators in the stores. */
@@ -130,7 +130,7 @@ public final class MySqlPlanner implements StatementPlanner {
     return (tokens, planning) -> {
       QueryBinder queries = new QueryBinder(planning);
       queries.stars = stars;
-      if (!(StatementParser.parse(planning.text(), tokens) instanceof Statement.Read read)
+      if (!(StatementParser.parse(planning.text(), tokens) instanceof DataStatement.Read read)
           || read.into() != null) {
         throw SqlError.SYNTAX.exception("A view needs a query without INTO.");
       }

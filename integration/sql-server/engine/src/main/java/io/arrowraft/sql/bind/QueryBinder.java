@@ -8,11 +8,11 @@ import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.QueryPlan;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.Query;
-import io.arrowraft.sql.parser.Statement;
 import io.arrowraft.sql.parser.StatementParser;
 import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.Query;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -122,8 +122,8 @@ final class QueryBinder {
     planning = inner;
     stars = null;
     try {
-      Statement.Read read =
-          (Statement.Read) StatementParser.parse(inner.text(), inner.text().tokens());
+      DataStatement.Read read =
+          (DataStatement.Read) StatementParser.parse(inner.text(), inner.text().tokens());
       return asTable(bind(read.query(), Scope.EMPTY), columns);
     } finally {
       planning = outer;

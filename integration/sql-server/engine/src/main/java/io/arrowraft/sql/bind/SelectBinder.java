@@ -6,11 +6,12 @@ import static io.arrowraft.spark.shared.catalyst.Trees.seq;
 import io.arrowraft.sql.catalog.metadata.SystemRelation;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.SessionCall;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.From;
-import io.arrowraft.sql.parser.Query;
+import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.From;
+import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.session.SqlMode;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -197,7 +198,7 @@ final class SelectBinder {
   /** Returns the item that a key denotes by its position, its label or its text, or null. */
   private Block.Item itemFor(Expr key) {
     if (key instanceof Expr.Constant constant
-        && constant.value().value() instanceof Integer position
+        && SqlValue.ofLiteral(constant.value()).value() instanceof Integer position
         && position >= 0) {
       if (position < 1 || position > block.items.size()) {
         throw FromColumns.unknown(position, block.clause.label);

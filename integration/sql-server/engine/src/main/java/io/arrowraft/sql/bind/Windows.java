@@ -7,7 +7,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

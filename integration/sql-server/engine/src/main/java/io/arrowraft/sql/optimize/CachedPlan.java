@@ -4,7 +4,6 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.expression.limit.ValueSizes;
 import io.arrowraft.sql.optimize.Relations.Requirement;
-import io.arrowraft.sql.parser.text.StatementTemplate;
 import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;

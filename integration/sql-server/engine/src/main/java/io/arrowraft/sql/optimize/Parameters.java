@@ -2,9 +2,9 @@ package io.arrowraft.sql.optimize;
 
 import static io.arrowraft.spark.shared.catalyst.Trees.list;
 
-import io.arrowraft.sql.parser.text.SqlValue;
-import io.arrowraft.sql.parser.text.StatementTemplate.Parameter;
-import io.arrowraft.sql.parser.text.StatementTemplate.Position;
+import io.arrowraft.sql.expression.value.SqlValue;
+import io.arrowraft.sql.optimize.StatementTemplate.Parameter;
+import io.arrowraft.sql.parser.text.LiftedStatement.Position;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -17,7 +17,6 @@ import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.StatementTemplate;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlMode;

@@ -28,7 +28,6 @@ import io.arrowraft.sql.expression.mysql.CharComparisons;
 import io.arrowraft.sql.expression.mysql.DialectRules;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.StatementTemplate;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.Token.Kind;
 import io.arrowraft.sql.session.Privilege;

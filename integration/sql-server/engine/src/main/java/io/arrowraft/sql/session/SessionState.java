@@ -1,9 +1,9 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.session.activity.ServerActivity;
 import java.time.ZoneId;

@@ -2,7 +2,7 @@ package io.arrowraft.sql.session;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.SyntaxOption;
 import java.time.ZoneId;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.session;
 
-import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.expression.value.SqlValue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;

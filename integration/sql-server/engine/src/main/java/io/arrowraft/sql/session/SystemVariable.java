@@ -3,7 +3,7 @@ package io.arrowraft.sql.session;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.expression.value.SqlValue;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

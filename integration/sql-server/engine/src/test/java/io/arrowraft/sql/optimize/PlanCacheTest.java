@@ -8,7 +8,6 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.dml.SparkPlanner;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.StatementTemplate;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.Privilege;

@@ -2,10 +2,10 @@ package io.arrowraft.sql.optimize;
 
 import io.arrowraft.sql.bind.MySqlPlanner;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.dml.SparkPlanner;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.SqlCommand;

@@ -2,8 +2,8 @@ package io.arrowraft.sql.flight;
 
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;

@@ -2,8 +2,8 @@ package io.arrowraft.sql.flight;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SqlValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

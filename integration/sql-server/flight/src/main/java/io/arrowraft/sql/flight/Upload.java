@@ -1,7 +1,7 @@
 package io.arrowraft.sql.flight;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.result.RowStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.result.StatementResult;

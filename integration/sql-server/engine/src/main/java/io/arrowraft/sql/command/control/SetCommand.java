@@ -2,8 +2,8 @@ package io.arrowraft.sql.command.control;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.result.StatementResult;
@@ -163,7 +163,12 @@ final class SetCommand implements SqlCommand {
     }
     SqlText source = text.range(start, tokens.position());
     Optional<SqlValue> literal =
-        expression.size() == 1 ? SqlValue.ofLiteral(first, false) : Optional.empty();
+        expression.size() == 1
+                && (first.kind() == Token.Kind.STRING
+                    || first.kind() == Token.Kind.BINARY
+                    || (first.text().matches("[0-9.]{1,38}") && first.kind() == Token.Kind.NUMBER))
+            ? Optional.of(SqlValue.ofLiteral(source.cursor().literal()))
+            : Optional.empty();
     usedArguments += source.placeholders();
     List<SqlValue> own = arguments.subList(usedArguments - source.placeholders(), usedArguments);
     return literal.orElseGet(() -> planned.evaluate(source, own, context));

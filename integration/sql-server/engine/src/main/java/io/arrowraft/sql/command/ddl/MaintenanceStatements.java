@@ -11,6 +11,7 @@ import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.catalog.metadata.TextResults;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.limit.LimitedParser;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.TokenCursor;
@@ -265,7 +266,9 @@ final class MaintenanceStatements {
       }
       // The timestamp may be any expression, and is evaluated when the statement runs.
       Object value =
-          name.equals("timestamp") ? SqlText.join(tokens.until(",")) : tokens.literal().value();
+          name.equals("timestamp")
+              ? SqlText.join(tokens.until(","))
+              : SqlValue.ofLiteral(tokens.literal()).value();
       if (value == null
           || !parameters.contains(name)
           || arguments.put(name, value.toString()) != null) {

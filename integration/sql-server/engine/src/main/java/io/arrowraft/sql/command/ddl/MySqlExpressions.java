@@ -8,7 +8,8 @@ import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.runtime.MySqlDates;
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.expression.value.SqlValue;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
@@ -238,7 +239,9 @@ final class MySqlExpressions {
           cast(value(a.get(0)), MySqlText.word(a.get(1)), a.size() > 2 ? value(a.get(2)) : null);
       case "cast_as" -> {
         DataType type =
-            SparkTypes.fromSpark(((Expr.Constant) a.get(1)).value().type()).orElseThrow();
+            SparkTypes.fromSpark(
+                    org.apache.spark.sql.types.DataType.fromDDL(MySqlText.word(a.get(1))))
+                .orElseThrow();
         yield to.as(to.assign(value(a.get(0)), type), type);
       }
       case "cast_wide" -> {
@@ -325,7 +328,7 @@ final class MySqlExpressions {
   private boolean isNatural(Expr value) {
     return isUnsigned(value)
         || (value instanceof Expr.Constant constant
-            && constant.value().value() instanceof Number number
+            && SqlValue.ofLiteral(constant.value()).value() instanceof Number number
             && number.longValue() >= 0);
   }
 

@@ -4,9 +4,9 @@ import static io.arrowraft.sql.command.ddl.DdlCommands.unsupported;
 
 import io.arrowraft.sql.catalog.metadata.TableKey;
 import io.arrowraft.sql.command.ddl.TableElement.ColumnSpec;
-import io.arrowraft.sql.parser.Expr;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;

@@ -1,7 +1,8 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.expression.value.SqlValue;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.RowExpression;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -45,7 +46,7 @@ final class MySqlText {
         flush();
         parts.add(RowExpression.column(name.last()));
       } else if (item instanceof Expr.Constant constant) {
-        text.append(literal(constant.value().value()));
+        text.append(literal(SqlValue.ofLiteral(constant.value()).value()));
       } else if (item instanceof Expr.Junction junction) {
         enclosed(junction.operands(), junction.isAnd() ? " and " : " or ");
       } else if (item instanceof Expr.Call call) {
@@ -108,13 +109,7 @@ final class MySqlText {
               "cast(", a.get(0), " as ", word(a.get(1)), a.size() > 2 ? a.subList(2, 3) : "", ")");
       case "$wide_literal" -> print(word(a.get(0)));
       case "$cast_wide" -> print("cast(", a.get(0), " as decimal", a.subList(1, 3), ")");
-      case "$cast_as" ->
-          print(
-              "cast(",
-              a.get(0),
-              " as ",
-              ((Expr.Constant) a.get(1)).value().type().simpleString(),
-              ")");
+      case "$cast_as" -> print("cast(", a.get(0), " as ", word(a.get(1)), ")");
       default -> {
         if (isOperator) {
           throw MySqlExpressions.unsupported("this form of " + name);
@@ -161,6 +156,9 @@ final class MySqlText {
 
   /** Returns the keyword that the parser has passed as a string, in lower case. */
   static String word(Expr keyword) {
-    return ((Expr.Constant) keyword).value().value().toString().toLowerCase(Locale.ROOT);
+    return SqlValue.ofLiteral(((Expr.Constant) keyword).value())
+        .value()
+        .toString()
+        .toLowerCase(Locale.ROOT);
   }
 }

@@ -6,8 +6,8 @@ import static io.arrowraft.table.RowExpression.call;
 import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.spark.shared.types.SparkValues;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.parser.Expr;
-import io.arrowraft.sql.parser.text.SqlValue;
+import io.arrowraft.sql.expression.value.SqlValue;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionTypes;
@@ -40,8 +40,7 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
 
   /** Returns the expression that converts a value as an assignment to a column does. */
   static Expr assignment(Expr value, DataType type) {
-    return Expr.operator(
-        "assign", value, new Expr.Constant(new SqlValue(null, SparkTypes.toSpark(type))));
+    return Expr.operator("assign", value, Expr.of(SparkTypes.toSpark(type).json()));
   }
 
   /** Returns a value as the Java type that a schema stores, or null. */
@@ -55,7 +54,9 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
   /** Computes an expression without columns, as a query does. */
   RowExpression constant(Expr written) {
     SqlValue value =
-        written instanceof Expr.Constant literal ? literal.value() : schemas.evaluate(written);
+        written instanceof Expr.Constant literal
+            ? SqlValue.ofLiteral(literal.value())
+            : schemas.evaluate(written);
     return value.value() == null
         ? NULL
         : new Constant(

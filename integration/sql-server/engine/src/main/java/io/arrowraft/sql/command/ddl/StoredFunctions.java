@@ -4,7 +4,7 @@ import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 import static io.arrowraft.sql.command.ddl.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.RowOperator;

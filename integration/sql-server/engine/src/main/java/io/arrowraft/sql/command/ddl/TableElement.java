@@ -4,7 +4,7 @@ import io.arrowraft.spark.shared.catalyst.CollationCalls;
 import io.arrowraft.spark.shared.types.TableMapping;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
-import io.arrowraft.sql.parser.Expr;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.OnUpdate;
 import io.arrowraft.table.SchemaEdit;

@@ -4,6 +4,7 @@ import static io.arrowraft.sql.command.ddl.DdlCommands.unsupported;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.TableSchema;
@@ -154,7 +155,10 @@ final class TableOptions {
       String name = in.peek().isName() ? String.join(".", in.qualifiedName()) : in.string();
       in.accept("=");
       properties.put(
-          name, unset ? Optional.empty() : Optional.of(String.valueOf(in.literal().value())));
+          name,
+          unset
+              ? Optional.empty()
+              : Optional.of(String.valueOf(SqlValue.ofLiteral(in.literal()).value())));
     } while (in.accept(","));
     in.expect(")");
     return properties;

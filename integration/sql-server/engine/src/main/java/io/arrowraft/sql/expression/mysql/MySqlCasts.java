@@ -29,6 +29,7 @@ import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.expression.runtime.MySqlStrings;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Substring;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -44,7 +45,11 @@ final class MySqlCasts {
     table.defineInternal("cast", 2, 3, MySqlCasts::toMySqlType);
 
     // The second argument is a NULL of the target type.
-    table.defineInternal("cast_as", 2, 2, a -> toSparkType(a.get(0), a.get(1)));
+    table.defineInternal(
+        "cast_as",
+        2,
+        2,
+        a -> toSparkType(a.get(0), new Literal(null, DataType.fromDDL(a.keyword(1)))));
     table.defineInternal(
         "cast_wide",
         3,

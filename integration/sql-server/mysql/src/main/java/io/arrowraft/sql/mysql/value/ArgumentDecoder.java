@@ -2,8 +2,8 @@ package io.arrowraft.sql.mysql.value;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.mysql.wire.Payload;
-import io.arrowraft.sql.parser.text.SqlValue;
 import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

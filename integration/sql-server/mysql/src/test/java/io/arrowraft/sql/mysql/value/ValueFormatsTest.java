@@ -3,8 +3,8 @@ package io.arrowraft.sql.mysql.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.mysql.wire.Payload;
-import io.arrowraft.sql.parser.text.SqlValue;
 import java.util.HexFormat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
