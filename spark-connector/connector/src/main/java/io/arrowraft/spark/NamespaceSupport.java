@@ -1,9 +1,9 @@
 package io.arrowraft.spark;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.extensions.cache.Uncache;
-import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.planner.ddl.TableProperties;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.arrowraft.spark;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.cluster.ExtensionsMarker;
-import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.ClusterLocation;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ClusterLocation;
 import io.arrowraft.spark.write.WriteStatement;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;

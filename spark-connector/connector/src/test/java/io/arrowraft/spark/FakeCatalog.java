@@ -1,7 +1,7 @@
 package io.arrowraft.spark;
 
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.options.ClusterLocation;
+import io.arrowraft.spark.planner.options.ClusterLocation;
 
 /** A catalog backed by a {@link FakeTikvCluster}. Spark instantiates it by class name. */
 public final class FakeCatalog extends TikvCatalog {

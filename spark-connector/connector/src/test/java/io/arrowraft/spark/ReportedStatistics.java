@@ -2,10 +2,10 @@ package io.arrowraft.spark;
 
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.cluster.connection.ClusterStatistics;
-import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.statistics.RangeSize;
-import io.arrowraft.spark.statistics.TableStatistics;
+import io.arrowraft.spark.planner.cluster.connection.ClusterStatistics;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.statistics.RangeSize;
+import io.arrowraft.spark.planner.statistics.TableStatistics;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.arrowraft.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.scan.ScanRelations;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -147,7 +147,7 @@ class ShadedJarIT {
           List.of(
               "io.arrowraft.spark.TikvCatalog",
               "io.arrowraft.spark.TikvSessionExtensions",
-              "io.arrowraft.spark.read.columnar.TikvColumnarReader",
+              "io.arrowraft.spark.planner.columnar.TikvColumnarReader",
               "io.arrowraft.spark.shaded.catalog.AsyncClient",
               "io.arrowraft.spark.shaded.rpc.grpc.GrpcRpcClient")) {
         assertThat(Class.forName(name, true, loader).getClassLoader()).isSameAs(loader);

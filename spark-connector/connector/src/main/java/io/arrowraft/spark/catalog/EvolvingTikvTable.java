@@ -1,7 +1,7 @@
 package io.arrowraft.spark.catalog;
 
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.shared.ddl.SchemaEvolution;
+import io.arrowraft.spark.planner.ddl.SchemaEvolution;
 import io.arrowraft.spark.write.WriteStatement;
 import io.arrowraft.table.TableSchema;
 import java.util.OptionalLong;

@@ -1,12 +1,12 @@
 package io.arrowraft.spark.catalog;
 
 import io.arrowraft.kv.region.KeySpace;
-import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.read.keyvalue.KeyValueScan;
-import io.arrowraft.spark.read.keyvalue.KeyValueScanBuilder;
+import io.arrowraft.spark.keyvalue.KeyValueScan;
+import io.arrowraft.spark.keyvalue.KeyValueScanBuilder;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;

@@ -4,7 +4,7 @@ import io.arrowraft.catalog.name.CatalogNames;
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.error.SchemaException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.catalog;
 
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.shared.ddl.PartitionClauses;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.ddl.PartitionClauses;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.spark.write.PartitionFilter;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.Partitioning;

@@ -1,11 +1,11 @@
 package io.arrowraft.spark.catalog;
 
 import io.arrowraft.catalog.view.ViewDefinition;
-import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.shared.ddl.FailingQuery;
-import io.arrowraft.spark.shared.ddl.ViewConditions;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.ddl.FailingQuery;
+import io.arrowraft.spark.planner.ddl.ViewConditions;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableName;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.catalog;
 
-import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.util.Set;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;

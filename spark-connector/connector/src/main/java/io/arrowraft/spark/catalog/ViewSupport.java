@@ -2,8 +2,8 @@ package io.arrowraft.spark.catalog;
 
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.cluster.ClusterCatalog;
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.spark.shared.ddl.ViewConditions;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.ddl.ViewConditions;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.changelog;
 
 import io.arrowraft.keys.Timestamps;
-import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.changelog;
 
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;

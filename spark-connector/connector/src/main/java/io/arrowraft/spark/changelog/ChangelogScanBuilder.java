@@ -2,12 +2,12 @@ package io.arrowraft.spark.changelog;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.changelog.reader.ChangeRows;
-import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.ClusterFailures;
 import io.arrowraft.spark.options.ChangelogOptions;
-import io.arrowraft.spark.read.TimestampedScan;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.error.ClusterFailures;
+import io.arrowraft.spark.planner.scan.TimestampedScan;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.TableSchema;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.Scan;

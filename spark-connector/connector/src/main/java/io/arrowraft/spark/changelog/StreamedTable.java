@@ -1,11 +1,11 @@
 package io.arrowraft.spark.changelog;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.error.ClusterFailures;
-import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.ChangelogOptions;
-import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.planner.error.ClusterFailures;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.cluster;
 
-import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvWriteOptions;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.write.transaction.ApplicationWrite;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.TableRead;

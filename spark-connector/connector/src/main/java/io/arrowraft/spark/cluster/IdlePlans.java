@@ -1,6 +1,6 @@
 package io.arrowraft.spark.cluster;
 
-import io.arrowraft.spark.options.HoldTimes;
+import io.arrowraft.spark.planner.options.HoldTimes;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,9 +1,10 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.spark.planner.cluster.ScanHost;
 import org.apache.spark.sql.SparkSession;
 
 /** Runs scans in the Spark application that is active on the calling thread. */
-final class SparkScanHost implements ScanHost {
+public final class SparkScanHost implements ScanHost {
   @Override
   public int parallelism() {
     return Math.max(1, SparkSession.active().sparkContext().defaultParallelism());

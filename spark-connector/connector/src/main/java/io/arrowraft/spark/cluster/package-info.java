@@ -1,6 +1,7 @@
 /**
  * The driver's interface to a cluster, and the read timestamps and service safe points of queries.
- * The clients themselves are in {@link io.arrowraft.spark.cluster.connection cluster.connection}.
+ * The clients themselves are in {@link io.arrowraft.spark.planner.cluster.connection
+ * cluster.connection}.
  *
  * <p>Reading order:
  *

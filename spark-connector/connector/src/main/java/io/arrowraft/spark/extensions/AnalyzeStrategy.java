@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.statistics.TableStatistics;
-import io.arrowraft.spark.statistics.analyze.AnalyzedColumns;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.statistics.TableStatistics;
+import io.arrowraft.spark.planner.statistics.analyze.AnalyzedColumns;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
 import org.apache.spark.sql.catalyst.plans.logical.AnalyzeColumn;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.ClusterTable;
-import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.catalyst.streaming.StreamingRelationV2;

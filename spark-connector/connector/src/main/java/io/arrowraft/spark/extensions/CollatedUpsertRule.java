@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.write.CollatedUpsertLayout;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.read.TimestampedScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.scan.TimestampedScan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

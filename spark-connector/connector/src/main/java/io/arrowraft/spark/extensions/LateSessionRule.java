@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions;
 
-import io.arrowraft.spark.cluster.QueryTimestamp;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.read.TimestampedScan;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.scan.TikvScan;
+import io.arrowraft.spark.planner.scan.TimestampedScan;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.pushdown.NativeColumn;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.pushdown.NativeColumn;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Between;

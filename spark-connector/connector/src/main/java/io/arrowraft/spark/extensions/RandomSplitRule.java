@@ -2,9 +2,9 @@ package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.pushdown.TikvSample;
-import io.arrowraft.spark.version.SparkInternals;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.pushdown.TikvSample;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions;
 
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.scan.ScanRelations;
 import io.arrowraft.spark.write.TargetReads;
 import java.util.List;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;

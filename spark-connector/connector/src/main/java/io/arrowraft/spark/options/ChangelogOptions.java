@@ -1,6 +1,8 @@
 package io.arrowraft.spark.options;
 
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,6 +1,9 @@
 package io.arrowraft.spark.options;
 
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.options.HoldTimes;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.util.Optional;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 

@@ -1,13 +1,13 @@
 package io.arrowraft.spark.shared;
 
 import io.arrowraft.spark.extensions.FinalRules;
-import io.arrowraft.spark.extensions.optimizer.PushDownRule;
-import io.arrowraft.spark.extensions.optimizer.VariantExtractionRule;
-import io.arrowraft.spark.extensions.optimizer.join.PipelinePlanner;
-import io.arrowraft.spark.extensions.workarounds.ConstraintDdlRule;
-import io.arrowraft.spark.extensions.workarounds.FilterOrderRule;
-import io.arrowraft.spark.extensions.workarounds.MistranslationRule;
 import io.arrowraft.spark.extensions.workarounds.ShowCreateTableRule;
+import io.arrowraft.spark.planner.join.PipelinePlanner;
+import io.arrowraft.spark.planner.optimizer.PushDownRule;
+import io.arrowraft.spark.planner.optimizer.VariantExtractionRule;
+import io.arrowraft.spark.planner.workarounds.ConstraintDdlRule;
+import io.arrowraft.spark.planner.workarounds.FilterOrderRule;
+import io.arrowraft.spark.planner.workarounds.MistranslationRule;
 import java.util.List;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.cluster.ImportWriter;
-import io.arrowraft.spark.write.transaction.GeneratedValues;
+import io.arrowraft.spark.planner.ddl.GeneratedValues;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;

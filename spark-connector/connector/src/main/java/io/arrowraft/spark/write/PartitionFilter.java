@@ -1,9 +1,9 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.shared.pushdown.NativeColumn;
-import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.pushdown.NativeColumn;
+import io.arrowraft.spark.planner.types.CatalystValues;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Partitioning;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.PartitionKeys;

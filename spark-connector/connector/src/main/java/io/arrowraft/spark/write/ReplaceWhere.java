@@ -1,12 +1,12 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvWriteOptions;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.spark.shared.types.SparkValues;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkValues;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;
 import java.io.Serializable;
 import java.util.List;

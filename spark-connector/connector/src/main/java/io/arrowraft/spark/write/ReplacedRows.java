@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.shared.pushdown.HiddenColumn;
-import io.arrowraft.spark.shared.pushdown.RowIdColumn;
+import io.arrowraft.spark.planner.pushdown.HiddenColumn;
+import io.arrowraft.spark.planner.pushdown.RowIdColumn;
 import io.arrowraft.spark.write.transaction.TableRead;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -1,11 +1,11 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.shared.pushdown.NativeColumn;
-import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.MappedColumn;
-import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.spark.shared.types.SparkValues;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.pushdown.NativeColumn;
+import io.arrowraft.spark.planner.types.CatalystValues;
+import io.arrowraft.spark.planner.types.MappedColumn;
+import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkValues;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;
 import java.io.Serializable;
 import java.util.ArrayList;

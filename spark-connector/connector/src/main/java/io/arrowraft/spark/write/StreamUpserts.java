@@ -1,11 +1,11 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.error.ClusterFailures;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.shared.types.SparkValues;
-import io.arrowraft.spark.shared.types.TableMapping;
-import io.arrowraft.spark.write.transaction.GeneratedValues;
+import io.arrowraft.spark.planner.ddl.GeneratedValues;
+import io.arrowraft.spark.planner.error.ClusterFailures;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.types.SparkValues;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.collation.Collation;

@@ -1,10 +1,10 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.options.HoldTimes;
-import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.options.HoldTimes;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.spark.write.transaction.TableRead;
 import io.arrowraft.table.TableName;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.spark.write.transaction.TaskWriter;
 import java.util.Arrays;
 import org.apache.spark.sql.catalyst.InternalRow;

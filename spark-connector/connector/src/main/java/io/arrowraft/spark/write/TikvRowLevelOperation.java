@@ -1,11 +1,11 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.cluster.QueryTimestamp;
-import io.arrowraft.spark.read.StampedOptions;
-import io.arrowraft.spark.read.TikvScanBuilder;
-import io.arrowraft.spark.shared.pushdown.NativeColumn;
-import io.arrowraft.spark.shared.pushdown.RowIdColumn;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.pushdown.NativeColumn;
+import io.arrowraft.spark.planner.pushdown.RowIdColumn;
+import io.arrowraft.spark.planner.scan.StampedOptions;
+import io.arrowraft.spark.planner.scan.TikvScanBuilder;
+import io.arrowraft.spark.planner.types.TableMapping;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;

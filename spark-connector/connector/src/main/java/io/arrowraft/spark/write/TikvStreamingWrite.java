@@ -1,6 +1,6 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.spark.write.transaction.StreamBatch;
 import java.util.Optional;

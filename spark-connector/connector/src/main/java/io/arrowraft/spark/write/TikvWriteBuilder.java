@@ -1,8 +1,8 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.ConnectorOption;
 import io.arrowraft.spark.options.TikvWriteOptions;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.table.Partitioning;
 import java.util.Optional;
 import org.apache.spark.sql.connector.expressions.filter.Predicate;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.shared.pushdown.RowIdColumn;
-import io.arrowraft.spark.shared.types.TableMapping;
-import io.arrowraft.spark.write.transaction.GeneratedValues;
+import io.arrowraft.spark.planner.ddl.GeneratedValues;
+import io.arrowraft.spark.planner.pushdown.RowIdColumn;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.spark.write.transaction.RowSink;
 import io.arrowraft.table.TableSchema;
 import org.apache.spark.sql.connector.write.DeltaWriterFactory;

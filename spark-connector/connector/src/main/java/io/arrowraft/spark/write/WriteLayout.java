@@ -1,8 +1,8 @@
 package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.options.TikvWriteOptions.Mode;
-import io.arrowraft.spark.shared.pushdown.RowIdColumn;
-import io.arrowraft.spark.write.transaction.GeneratedValues;
+import io.arrowraft.spark.planner.ddl.GeneratedValues;
+import io.arrowraft.spark.planner.pushdown.RowIdColumn;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;

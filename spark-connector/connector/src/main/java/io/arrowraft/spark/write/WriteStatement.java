@@ -1,6 +1,6 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 
 /**

@@ -1,14 +1,13 @@
 package io.arrowraft.spark.write;
 
-import io.arrowraft.spark.cluster.QueryTimestamp;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvWriteOptions;
-import io.arrowraft.spark.shared.ddl.SchemaMerge;
-import io.arrowraft.spark.shared.ddl.StreamTables;
-import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.ddl.SchemaMerge;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.TableSchema;
 import java.util.Optional;
 import java.util.function.LongFunction;

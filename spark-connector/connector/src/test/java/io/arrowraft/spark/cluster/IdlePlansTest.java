@@ -3,7 +3,7 @@ package io.arrowraft.spark.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.FakeTikvCluster;
-import io.arrowraft.spark.options.HoldTimes;
+import io.arrowraft.spark.planner.options.HoldTimes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

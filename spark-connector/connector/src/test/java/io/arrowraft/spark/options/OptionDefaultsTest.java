@@ -2,6 +2,8 @@ package io.arrowraft.spark.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.spark.planner.options.ClusterLocation;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -32,8 +32,8 @@ class LinkageIT {
           "catalog/ViewSupport .*",
           "changelog/TikvChangelog .*",
           "TikvTableCatalog .*(Changelog|createTableLike).*",
-          "read/TikvScanBuilder .*SampleMethod.*",
-          "read/columnar/TikvColumnarReader\\S* the overridden mergeWith.*",
+          "planner/scan/TikvScanBuilder .*SampleMethod.*",
+          "planner/columnar/TikvColumnarReader\\S* the overridden mergeWith.*",
           // gRPC does not use this codec of Netty, which calls a library that Spark ships.
           "shaded/grpc/\\S*/LzfDecoder .*");
 
@@ -50,7 +50,7 @@ class LinkageIT {
 
     assertThat(differences)
         .as("references that differ in Spark %s; move them to the version package", VERSION)
-        .filteredOn(each -> !each.user().startsWith(ROOT + "version/"))
+        .filteredOn(each -> !each.user().matches(ROOT + "(planner/)?version/.*"))
         .filteredOn(each -> exempt.stream().noneMatch(pattern -> matches(each, pattern)))
         .isEmpty();
     assertThat(exempt)

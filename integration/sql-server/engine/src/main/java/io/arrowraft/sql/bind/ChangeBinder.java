@@ -1,7 +1,7 @@
 package io.arrowraft.sql.bind;
 
 import io.arrowraft.client.options.LockWaitPolicy;
-import io.arrowraft.spark.shared.pushdown.RowIdColumn;
+import io.arrowraft.spark.planner.pushdown.RowIdColumn;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.Planning;

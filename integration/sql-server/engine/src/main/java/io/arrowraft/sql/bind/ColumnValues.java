@@ -1,9 +1,9 @@
 package io.arrowraft.sql.bind;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.bind;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.sql.error.SqlError;

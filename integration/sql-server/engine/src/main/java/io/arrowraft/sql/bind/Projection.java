@@ -1,7 +1,7 @@
 package io.arrowraft.sql.bind;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import java.util.ArrayList;

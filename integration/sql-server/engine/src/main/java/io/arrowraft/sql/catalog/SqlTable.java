@@ -2,9 +2,9 @@ package io.arrowraft.sql.catalog;
 
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.spark.catalog.NameResolver;
-import io.arrowraft.spark.shared.pushdown.HiddenColumn;
-import io.arrowraft.spark.shared.pushdown.RowIdColumn;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.pushdown.HiddenColumn;
+import io.arrowraft.spark.planner.pushdown.RowIdColumn;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.DataType.Kind;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.optimize;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import java.util.List;
 import java.util.Set;

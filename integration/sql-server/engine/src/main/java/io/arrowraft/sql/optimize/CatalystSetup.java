@@ -1,6 +1,6 @@
 package io.arrowraft.sql.optimize;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.expression.limit.ExpressionLimits;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.optimize;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
 import java.util.List;
 import org.apache.spark.sql.catalyst.optimizer.Optimizer;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.optimize;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
 import io.arrowraft.client.options.LockWaitPolicy;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.parser.text.SqlText;

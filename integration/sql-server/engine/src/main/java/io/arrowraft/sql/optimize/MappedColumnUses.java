@@ -1,7 +1,7 @@
 package io.arrowraft.sql.optimize;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableName;

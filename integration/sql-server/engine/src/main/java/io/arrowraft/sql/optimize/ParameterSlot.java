@@ -1,6 +1,6 @@
 package io.arrowraft.sql.optimize;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 
 import io.arrowraft.sql.expression.correlation.Placeholder;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.arrowraft.sql.optimize;
 
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.options.LockWaitPolicy;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.optimize;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedAttribute;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.optimize;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.correlation.Placeholder;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.arrowraft.sql.optimize;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.version.SparkInternals;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.sql.catalog.UnsizedTable;
 import io.arrowraft.sql.catalog.metadata.SystemRelation;
 import io.arrowraft.sql.session.StatementContext;

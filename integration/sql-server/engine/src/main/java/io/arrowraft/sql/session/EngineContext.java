@@ -2,7 +2,7 @@ package io.arrowraft.sql.session;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.config.Configuration;
-import io.arrowraft.spark.options.ClusterLocation;
+import io.arrowraft.spark.planner.options.ClusterLocation;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** The resources that all sessions of a server share. */

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.flight;
 
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.catalog.metadata.TableKey;
 import io.arrowraft.sql.catalog.metadata.ViewText;

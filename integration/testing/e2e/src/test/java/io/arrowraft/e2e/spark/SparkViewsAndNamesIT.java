@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;

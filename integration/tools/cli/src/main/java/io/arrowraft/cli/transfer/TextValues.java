@@ -3,7 +3,7 @@ package io.arrowraft.cli.transfer;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.Writer;

@@ -423,7 +423,7 @@ class DependencyRulesIT {
   void connectorReadPathDoesNotConvertToRows() {
     noClasses()
         .that()
-        .resideInAPackage("io.arrowraft.spark.read.columnar..")
+        .resideInAPackage("io.arrowraft.spark.planner.columnar..")
         .or()
         .resideInAPackage("io.arrowraft.coprocessor.read..")
         .should()

@@ -10,7 +10,7 @@ import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.OverloadedException;
 import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.error.TransactionAbortedException;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.sql.error.SqlError;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.arrowraft.cli.manual;
 
-import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.options.OptionType;
-import io.arrowraft.spark.options.TableProperty;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.options.OptionType;
+import io.arrowraft.spark.planner.options.TableProperty;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.catalog.procedure;
 
 import io.arrowraft.catalog.change.SchemaChange;
-import io.arrowraft.spark.shared.ddl.IndexedTable;
-import io.arrowraft.spark.shared.ddl.KeyConstraint;
-import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.planner.ddl.IndexedTable;
+import io.arrowraft.spark.planner.ddl.KeyConstraint;
+import io.arrowraft.spark.planner.ddl.TableProperties;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;

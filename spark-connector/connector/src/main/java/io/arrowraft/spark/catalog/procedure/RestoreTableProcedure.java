@@ -1,7 +1,7 @@
 package io.arrowraft.spark.catalog.procedure;
 
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.error.SchemaException;
 import java.util.Iterator;

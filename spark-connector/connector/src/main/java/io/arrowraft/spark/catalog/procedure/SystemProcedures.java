@@ -2,7 +2,7 @@ package io.arrowraft.spark.catalog.procedure;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.catalog.procedure;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;

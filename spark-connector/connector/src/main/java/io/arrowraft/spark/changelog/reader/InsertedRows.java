@@ -2,8 +2,8 @@ package io.arrowraft.spark.changelog.reader;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.kv.keyvalue.CommittedChange;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.ConnectorOption;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeyFormatter;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions.cache;
 
-import io.arrowraft.spark.cluster.QueryTimestamp;
-import io.arrowraft.spark.read.TimestampedScan;
-import io.arrowraft.spark.read.pipeline.PipelineScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.pipeline.PipelineScan;
+import io.arrowraft.spark.planner.scan.TimestampedScan;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.SparkEnv;

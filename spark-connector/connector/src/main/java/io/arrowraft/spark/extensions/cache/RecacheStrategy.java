@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions.cache;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.extensions.cache;
 
-import io.arrowraft.spark.options.NativeTypes;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.options.NativeTypes;
 import io.arrowraft.table.TableName;
 import java.util.List;
 import java.util.regex.Matcher;

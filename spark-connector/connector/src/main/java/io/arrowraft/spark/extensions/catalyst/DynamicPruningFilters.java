@@ -1,7 +1,7 @@
 package io.arrowraft.spark.extensions.catalyst;
 
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.scan.ScanRelations;
 import java.util.function.Predicate;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruningSubquery;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.scan.ScanRelations;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

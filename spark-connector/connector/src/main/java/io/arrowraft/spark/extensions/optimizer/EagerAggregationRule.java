@@ -1,10 +1,13 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.optimizer.KeyLineage;
+import io.arrowraft.spark.planner.optimizer.ScanInput;
+import io.arrowraft.spark.planner.optimizer.SplitAggregate;
+import io.arrowraft.spark.planner.pushdown.NotPushableException;
+import io.arrowraft.spark.planner.scan.ScanRelations;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

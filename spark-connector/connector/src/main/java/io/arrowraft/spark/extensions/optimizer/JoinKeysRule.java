@@ -1,10 +1,13 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.version.SparkInternals;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.optimizer.EquiJoin;
+import io.arrowraft.spark.planner.optimizer.KeyLineage;
+import io.arrowraft.spark.planner.optimizer.MergePlans;
+import io.arrowraft.spark.planner.scan.ScanRelations;
+import io.arrowraft.spark.planner.scan.TikvScan;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

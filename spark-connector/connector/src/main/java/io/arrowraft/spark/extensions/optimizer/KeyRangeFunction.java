@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.read.AlignedRanges;
+import io.arrowraft.spark.planner.scan.AlignedRanges;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.UUID;

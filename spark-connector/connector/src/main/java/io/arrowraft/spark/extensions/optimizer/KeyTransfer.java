@@ -1,9 +1,10 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.read.JoinFilter;
-import io.arrowraft.spark.read.JoinKeySource;
-import io.arrowraft.spark.read.JoinSide;
-import io.arrowraft.spark.read.TikvScan;
+import io.arrowraft.spark.planner.optimizer.KeyLineage;
+import io.arrowraft.spark.planner.scan.JoinFilter;
+import io.arrowraft.spark.planner.scan.JoinKeySource;
+import io.arrowraft.spark.planner.scan.JoinSide;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

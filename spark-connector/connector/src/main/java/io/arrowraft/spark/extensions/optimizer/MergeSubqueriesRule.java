@@ -1,8 +1,9 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.read.ScanRewrite;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.pushdown.NotPushableException;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.optimizer.ScanInput;
+import io.arrowraft.spark.planner.pushdown.NotPushableException;
+import io.arrowraft.spark.planner.scan.ScanRewrite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,9 +1,10 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.optimizer.ScanInput;
+import io.arrowraft.spark.planner.scan.ScanRelations;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;

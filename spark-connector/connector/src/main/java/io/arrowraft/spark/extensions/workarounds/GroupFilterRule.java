@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions.workarounds;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.write.TikvRowLevelOperation;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.expressions.Expression;

@@ -2,9 +2,9 @@ package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.spark.version.CatalogLookup;
-import io.arrowraft.spark.version.SparkInternals;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.SparkSession;

@@ -1,10 +1,10 @@
 package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.ddl.ColumnCollations;
-import io.arrowraft.spark.shared.ddl.GeneratedColumns;
-import io.arrowraft.spark.write.transaction.GeneratedValues;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.ColumnCollations;
+import io.arrowraft.spark.planner.ddl.GeneratedColumns;
+import io.arrowraft.spark.planner.ddl.GeneratedValues;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.version.SparkInternals;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import java.util.Arrays;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.ResolvedIdentifier;

@@ -2,7 +2,7 @@ package io.arrowraft.spark.extensions.workarounds;
 
 import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import java.util.Map;
 import java.util.Set;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;

@@ -3,7 +3,7 @@
  * bug, the affected Spark versions and the Spark ticket, if one is known. The rules can be read in
  * any order.
  *
- * <p>{@code StreamTables} in {@link io.arrowraft.spark.shared.ddl catalog.ddl} also works around a
+ * <p>{@code StreamTables} in {@link io.arrowraft.spark.planner.ddl catalog.ddl} also works around a
  * Spark bug, but is called by the table and is not a rule.
  *
  * <p>The rules by area:

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.pushdown.NativeColumn;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.pushdown.NativeColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.spark.version.CatalogLookup;
-import io.arrowraft.spark.version.SparkInternals;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;

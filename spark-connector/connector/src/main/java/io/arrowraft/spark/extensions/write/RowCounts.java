@@ -1,8 +1,8 @@
 package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.version.SparkInternals;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.spark.write.WriteMetrics;
 import java.util.Arrays;
 import java.util.List;

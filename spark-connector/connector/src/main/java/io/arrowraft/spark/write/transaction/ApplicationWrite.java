@@ -2,8 +2,8 @@ package io.arrowraft.spark.write.transaction;
 
 import io.arrowraft.catalog.record.StreamMarkers;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.error.TikvException;
 import io.arrowraft.spark.options.TikvWriteOptions;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.TableName;
 import java.nio.ByteBuffer;
 import java.util.Optional;

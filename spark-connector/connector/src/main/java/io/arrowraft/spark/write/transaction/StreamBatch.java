@@ -1,9 +1,9 @@
 package io.arrowraft.spark.write.transaction;
 
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.error.TikvException;
-import io.arrowraft.spark.options.ConnectorOption;
-import io.arrowraft.spark.options.TikvReadOptions;
+import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.table.TableName;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

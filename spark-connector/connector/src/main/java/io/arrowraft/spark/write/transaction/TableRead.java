@@ -1,7 +1,7 @@
 package io.arrowraft.spark.write.transaction;
 
 import io.arrowraft.keys.Timestamps;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.TableName;
 
 /** The snapshot at which a statement has read the table that it writes. */

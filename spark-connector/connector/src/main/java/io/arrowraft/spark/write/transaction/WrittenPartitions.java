@@ -2,7 +2,7 @@ package io.arrowraft.spark.write.transaction;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.OptimisticTransaction;
-import io.arrowraft.spark.error.TikvException;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.PartitionKeys;
 import io.arrowraft.table.row.RowReader;

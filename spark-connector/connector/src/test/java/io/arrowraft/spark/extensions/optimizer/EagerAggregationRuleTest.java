@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.spark.RuleTestBase;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.spark.RuleTestBase;
 import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
 import io.arrowraft.spark.extensions.workarounds.RecursionRule;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruningSubquery;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;

@@ -3,7 +3,8 @@ package io.arrowraft.spark.extensions.optimizer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.RuleTestBase;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.optimizer.PushDownRule;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;

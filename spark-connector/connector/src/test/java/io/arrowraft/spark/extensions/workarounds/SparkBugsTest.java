@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.arrowraft.spark.RuleTestBase;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.ddl.StreamTables;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.workarounds.ConstraintDdlRule;
+import io.arrowraft.spark.planner.workarounds.FilterOrderRule;
+import io.arrowraft.spark.planner.workarounds.MistranslationRule;
+import io.arrowraft.spark.write.StreamTables;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.V2TableReference;

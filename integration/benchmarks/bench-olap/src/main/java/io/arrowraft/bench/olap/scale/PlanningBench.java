@@ -1,7 +1,7 @@
 package io.arrowraft.bench.olap.scale;
 
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.read.TikvInputPartition;
+import io.arrowraft.spark.planner.scan.TikvInputPartition;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;

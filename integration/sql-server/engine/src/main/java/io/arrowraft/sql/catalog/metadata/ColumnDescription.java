@@ -1,8 +1,8 @@
 package io.arrowraft.sql.catalog.metadata;
 
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.types.CatalystValues;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;

@@ -2,10 +2,10 @@ package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.TableProperties;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.shared.ConnectorRules;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.ddl.TableProperties;
-import io.arrowraft.spark.shared.types.SparkTypes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.catalog.metadata;
 import static io.arrowraft.sql.catalog.metadata.SqlQuoting.identifier;
 import static io.arrowraft.sql.catalog.metadata.SqlQuoting.identifiers;
 
-import io.arrowraft.spark.options.TableProperty;
+import io.arrowraft.spark.planner.options.TableProperty;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.AutoId;

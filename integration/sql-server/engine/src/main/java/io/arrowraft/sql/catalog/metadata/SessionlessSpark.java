@@ -4,7 +4,7 @@ import io.arrowraft.spark.TikvCatalog;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.options.NativeTypes;
+import io.arrowraft.spark.planner.options.NativeTypes;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableSchema;
 import java.time.ZoneId;

@@ -2,9 +2,9 @@ package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.RowSizes;
 import io.arrowraft.spark.cluster.TikvCluster;
-import io.arrowraft.spark.statistics.RangeSize;
+import io.arrowraft.spark.planner.cluster.RowSizes;
+import io.arrowraft.spark.planner.statistics.RangeSize;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.catalog.view.ViewDefinition;
-import io.arrowraft.spark.shared.ddl.FailingQuery;
+import io.arrowraft.spark.planner.ddl.FailingQuery;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.types.DataType;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.catalog.type;
 
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.table.Column;

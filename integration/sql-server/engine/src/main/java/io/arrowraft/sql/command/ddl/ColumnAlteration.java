@@ -2,7 +2,7 @@ package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.metadata.TableKey;
 import io.arrowraft.sql.catalog.type.DeclaredType;

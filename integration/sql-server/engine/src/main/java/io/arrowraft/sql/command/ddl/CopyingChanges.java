@@ -2,8 +2,8 @@ package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
-import io.arrowraft.spark.options.TableProperty;
-import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
+import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
+import io.arrowraft.spark.planner.options.TableProperty;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.result.ResultColumn;

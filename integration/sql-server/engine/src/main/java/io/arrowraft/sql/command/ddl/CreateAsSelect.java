@@ -2,7 +2,7 @@ package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.connection.ClusterStatistics;
-import io.arrowraft.spark.options.TikvReadOptions;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.ddl.TableProperties;
-import io.arrowraft.spark.statistics.TableStatistics;
-import io.arrowraft.spark.statistics.analyze.AnalyzedColumns;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.cluster.connection.ClusterStatistics;
+import io.arrowraft.spark.planner.ddl.TableProperties;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.statistics.TableStatistics;
+import io.arrowraft.spark.planner.statistics.analyze.AnalyzedColumns;
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.catalog.metadata.TextResults;
 import io.arrowraft.sql.error.SqlError;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.command.ddl;
 import static io.arrowraft.sql.command.ddl.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;

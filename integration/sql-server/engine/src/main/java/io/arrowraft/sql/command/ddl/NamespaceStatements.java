@@ -1,7 +1,7 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.catalog.name.NameMatching;
-import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.planner.ddl.TableProperties;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;

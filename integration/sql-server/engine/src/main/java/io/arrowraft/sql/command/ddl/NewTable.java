@@ -1,10 +1,10 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.spark.options.TableProperty;
-import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
-import io.arrowraft.spark.shared.ddl.KeyConstraint;
-import io.arrowraft.spark.shared.types.TableMapping;
+import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
+import io.arrowraft.spark.planner.ddl.KeyConstraint;
+import io.arrowraft.spark.planner.options.TableProperty;
+import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.command.ddl.TableElement.Attributes;
 import io.arrowraft.sql.command.ddl.TableElement.ColumnSpec;

@@ -2,12 +2,12 @@ package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.ColumnCollations;
+import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
+import io.arrowraft.spark.planner.ddl.IndexedTable;
 import io.arrowraft.spark.shared.ConnectorRules;
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.ddl.ColumnCollations;
-import io.arrowraft.spark.shared.ddl.CreateTableTranslator;
-import io.arrowraft.spark.shared.ddl.IndexedTable;
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;

@@ -3,8 +3,8 @@ package io.arrowraft.sql.command.ddl;
 import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 import static io.arrowraft.table.RowExpression.call;
 
-import io.arrowraft.spark.shared.types.SparkTypes;
-import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.tree.query.Expr;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.command.ddl;
 import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.IndexDefinition;
-import io.arrowraft.spark.shared.ddl.AlterTableTranslator;
+import io.arrowraft.spark.planner.ddl.AlterTableTranslator;
 import io.arrowraft.sql.catalog.metadata.TableKey;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;

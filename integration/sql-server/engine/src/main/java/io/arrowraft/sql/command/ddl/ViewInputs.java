@@ -1,7 +1,7 @@
 package io.arrowraft.sql.command.ddl;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.ddl.ViewConditions;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.ViewConditions;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.expression.collation.CollationRule;
 import io.arrowraft.sql.optimize.MappedColumnUses;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.client.error.ArrowraftException;
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.ddl.ViewConditions;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.ViewConditions;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.metadata.SystemTables;
 import io.arrowraft.sql.catalog.metadata.ViewText;

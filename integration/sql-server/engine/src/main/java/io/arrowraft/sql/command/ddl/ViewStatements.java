@@ -2,7 +2,7 @@ package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.catalog.view.ViewDefinition;
-import io.arrowraft.spark.shared.ddl.ViewConditions;
+import io.arrowraft.spark.planner.ddl.ViewConditions;
 import io.arrowraft.sql.catalog.metadata.ViewText;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;

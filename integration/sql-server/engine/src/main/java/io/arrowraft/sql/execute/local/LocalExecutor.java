@@ -3,7 +3,7 @@ package io.arrowraft.sql.execute.local;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.ScanHost;
+import io.arrowraft.spark.planner.cluster.ScanHost;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;

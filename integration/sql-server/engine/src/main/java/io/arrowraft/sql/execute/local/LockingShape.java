@@ -1,7 +1,7 @@
 package io.arrowraft.sql.execute.local;
 
 import io.arrowraft.client.options.LockWaitPolicy;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.local;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.execute.local.access.PathRanking;
 import io.arrowraft.sql.execute.local.access.ScanCost;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.execute.route;
 
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
-import io.arrowraft.spark.read.pipeline.PipelineHost;
+import io.arrowraft.spark.planner.pipeline.PipelineHost;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.result.RowStream;

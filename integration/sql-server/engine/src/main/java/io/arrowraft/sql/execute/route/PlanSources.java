@@ -1,7 +1,7 @@
 package io.arrowraft.sql.execute.route;
 
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.expression.correlation.FirstOccurrence;
 import io.arrowraft.sql.expression.correlation.PerRowValue;

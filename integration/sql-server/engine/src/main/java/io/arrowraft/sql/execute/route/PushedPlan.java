@@ -1,11 +1,11 @@
 package io.arrowraft.sql.execute.route;
 
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.read.pipeline.Pipeline;
-import io.arrowraft.spark.read.pipeline.PipelineScan;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.pipeline.Pipeline;
+import io.arrowraft.spark.planner.pipeline.PipelineScan;
+import io.arrowraft.spark.planner.scan.ScanRelations;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.spark.shared.ConnectorRules;
-import io.arrowraft.spark.shared.catalyst.Trees;
 import io.arrowraft.sql.expression.limit.LikeRules;
 import io.arrowraft.sql.optimize.FixedPointOptimizer;
 import java.util.ArrayList;

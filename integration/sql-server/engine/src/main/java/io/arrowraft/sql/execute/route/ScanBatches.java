@@ -1,8 +1,8 @@
 package io.arrowraft.sql.execute.route;
 
-import io.arrowraft.spark.read.ScanRelations;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.scan.ScanRelations;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.sql.result.ArrowBatches;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.execute.route;
 
 import io.arrowraft.coprocessor.engine.QueryProfile.Actuals;
-import io.arrowraft.spark.read.TikvScan;
-import io.arrowraft.spark.read.columnar.TikvColumnarReader;
-import io.arrowraft.spark.read.pipeline.PipelineProfile;
+import io.arrowraft.spark.planner.columnar.TikvColumnarReader;
+import io.arrowraft.spark.planner.pipeline.PipelineProfile;
+import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.StatementProfile;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.execute.route;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.txn.KeyChange;
-import io.arrowraft.spark.cluster.UncommittedRows;
+import io.arrowraft.spark.planner.cluster.UncommittedRows;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.write;
 
-import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.DialectRules;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.assign;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 
-import io.arrowraft.spark.shared.types.SparkValues;
+import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.limit.ConstantCall;

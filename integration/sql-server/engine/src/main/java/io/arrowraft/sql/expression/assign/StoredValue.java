@@ -1,7 +1,7 @@
 package io.arrowraft.sql.expression.assign;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
-import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.types.CatalystValues;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Expression;

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.expression.collation;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;

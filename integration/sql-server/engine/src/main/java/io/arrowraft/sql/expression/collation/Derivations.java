@@ -1,9 +1,9 @@
 package io.arrowraft.sql.expression.collation;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;

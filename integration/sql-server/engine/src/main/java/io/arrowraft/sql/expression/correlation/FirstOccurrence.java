@@ -1,7 +1,7 @@
 package io.arrowraft.sql.expression.correlation;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Expression;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.limit;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Expression;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.expression.limit;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.limit;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import java.io.Serializable;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.arrowraft.sql.expression.limit;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.sql.expression.limit.ValueSizes.ELEMENT_BYTES;
 import static io.arrowraft.sql.expression.limit.ValueSizes.isNested;
 import static java.util.concurrent.TimeUnit.DAYS;
 
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

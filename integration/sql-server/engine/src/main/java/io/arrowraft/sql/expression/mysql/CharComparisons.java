@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.everywhere;
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.ApplyCharTypePaddingHelper$;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.sql.expression.mysql.Terms.isDate;
 import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
 import static io.arrowraft.sql.expression.mysql.Terms.isFloating;

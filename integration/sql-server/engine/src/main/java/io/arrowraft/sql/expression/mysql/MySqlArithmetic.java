@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import static io.arrowraft.sql.expression.mysql.Conversions.BIGINT_DIGITS;
 import static io.arrowraft.sql.expression.mysql.Conversions.integer;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
@@ -28,7 +28,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.literal;
 import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 import static io.arrowraft.sql.expression.mysql.Terms.severity;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
 import static io.arrowraft.sql.expression.mysql.Conversions.datetime;
 import static io.arrowraft.sql.expression.mysql.Conversions.jsonValue;

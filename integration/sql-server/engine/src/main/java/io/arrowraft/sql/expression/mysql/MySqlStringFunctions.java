@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import static io.arrowraft.sql.expression.mysql.Conversions.bytes;
 import static io.arrowraft.sql.expression.mysql.Conversions.integer;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
@@ -27,7 +27,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.isString;
 import static io.arrowraft.sql.expression.mysql.Terms.lenient;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;

@@ -6,7 +6,7 @@ import static io.arrowraft.sql.expression.mysql.Terms.cast;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.runtime.MySqlOperators;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.runtime;
 
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;

@@ -1,10 +1,10 @@
 package io.arrowraft.sql.optimize.dml;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.client.options.LockWaitPolicy;
-import io.arrowraft.spark.shared.pushdown.RowIdColumn;
+import io.arrowraft.spark.planner.pushdown.RowIdColumn;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.Planning;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.optimize.dml;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.WritePlan;

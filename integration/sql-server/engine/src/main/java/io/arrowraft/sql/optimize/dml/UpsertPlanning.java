@@ -1,8 +1,8 @@
 package io.arrowraft.sql.optimize.dml;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.ParameterSlot;
 import io.arrowraft.sql.optimize.PlanTrees;

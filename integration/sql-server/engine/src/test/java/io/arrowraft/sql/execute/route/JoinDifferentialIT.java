@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.spark.TikvCatalog;
-import io.arrowraft.spark.read.pipeline.PipelineScan;
+import io.arrowraft.spark.planner.pipeline.PipelineScan;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;

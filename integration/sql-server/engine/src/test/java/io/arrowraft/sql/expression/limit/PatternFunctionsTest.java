@@ -3,7 +3,7 @@ package io.arrowraft.sql.expression.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlException;
 import java.util.List;
 import java.util.Random;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.list;
+import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlError;

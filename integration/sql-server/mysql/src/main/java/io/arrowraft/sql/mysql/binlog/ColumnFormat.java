@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql.binlog;
 
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.shared.types.CatalystValues;
-import io.arrowraft.spark.shared.types.SparkTypes;
+import io.arrowraft.spark.planner.types.CatalystValues;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.metadata.ColumnDescription;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;

@@ -2,7 +2,7 @@ package io.arrowraft.sql.execute.local.access;
 
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.shared.types.CatalystValues;
+import io.arrowraft.spark.planner.types.CatalystValues;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.table.Column;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.execute.local.access;
 
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.spark.shared.catalyst.CollationCalls;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.execute.local.access.KeyCondition.Comparison;
 import io.arrowraft.sql.execute.local.runtime.CatalystBinder;
 import io.arrowraft.sql.expression.limit.BoundedCall;

@@ -3,7 +3,7 @@ package io.arrowraft.sql.execute.local.access;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.keys.Bytes;
-import io.arrowraft.spark.shared.pushdown.ValueRanges;
+import io.arrowraft.spark.planner.pushdown.ValueRanges;
 import io.arrowraft.sql.execute.local.access.KeyCondition.Comparison;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;

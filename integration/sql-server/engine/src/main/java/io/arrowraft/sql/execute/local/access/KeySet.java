@@ -2,7 +2,7 @@ package io.arrowraft.sql.execute.local.access;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.shared.pushdown.ValueRanges;
+import io.arrowraft.spark.planner.pushdown.ValueRanges;
 import io.arrowraft.table.row.TableKeys;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.local.access;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

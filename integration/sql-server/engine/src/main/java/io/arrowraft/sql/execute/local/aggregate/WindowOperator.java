@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.local.aggregate;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.execute.local.runtime.BufferMemory;
 import io.arrowraft.sql.execute.local.runtime.CatalystBinder;
 import io.arrowraft.sql.execute.local.runtime.HashKeys;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.local.runtime;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.correlation.FirstOccurrence;
 import io.arrowraft.sql.expression.correlation.OuterValue;

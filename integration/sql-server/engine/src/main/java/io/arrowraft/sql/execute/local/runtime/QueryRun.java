@@ -3,7 +3,7 @@ package io.arrowraft.sql.execute.local.runtime;
 import io.arrowraft.coprocessor.engine.QueryProfile;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.TransactionalReader;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.limit.ValueBudget;
 import io.arrowraft.sql.optimize.ParameterSlot;
 import io.arrowraft.sql.session.StatementContext;

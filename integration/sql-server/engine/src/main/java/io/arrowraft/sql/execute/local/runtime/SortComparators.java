@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.local.runtime;
 
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Ascending$;

@@ -2,8 +2,8 @@ package io.arrowraft.sql.execute.route.spark;
 
 import io.arrowraft.coprocessor.engine.QueryProfile;
 import io.arrowraft.coprocessor.engine.QueryProfile.Actuals;
-import io.arrowraft.spark.read.columnar.ScanMetric;
-import io.arrowraft.spark.shared.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.columnar.ScanMetric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

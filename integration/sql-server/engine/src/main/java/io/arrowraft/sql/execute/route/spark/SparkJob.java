@@ -1,6 +1,6 @@
 package io.arrowraft.sql.execute.route.spark;
 
-import io.arrowraft.spark.cluster.connection.SparkCallers;
+import io.arrowraft.spark.planner.cluster.connection.SparkCallers;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.limit.ValueBudget;

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.collation.name;
 
-import static io.arrowraft.spark.shared.catalyst.Trees.seq;
+import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
-import io.arrowraft.spark.shared.ddl.TableProperties;
+import io.arrowraft.spark.planner.ddl.TableProperties;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.collation.Collation;
 import java.util.List;

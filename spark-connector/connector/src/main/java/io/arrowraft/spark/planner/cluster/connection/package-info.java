@@ -1,0 +1,21 @@
+/**
+ * The cluster clients of a JVM, and the services that use them directly.
+ *
+ * <p>Reading order:
+ *
+ * <ol>
+ *   <li>{@code SharedClients} creates and caches the clients.
+ *   <li>{@code ClusterStatistics} provides row counts and table statistics; {@code
+ *       CachingClusterStatistics} implements it, and {@code BackgroundAnalysis} keeps the
+ *       statistics current. {@code RangeSizes} looks up regions and their sizes.
+ *   <li>{@code ClusterHistory} provides changes between timestamps; {@code StoredHistory}
+ *       implements it.
+ *   <li>{@code KeyValueSource} reads raw and transactional key-value pairs.
+ * </ol>
+ *
+ * <p>Invariant: a client is never serialized. An object that is sent to executors contains the
+ * location of its cluster and obtains a client there.
+ *
+ * <p>Threading: all threads of a JVM share one client per cluster.
+ */
+package io.arrowraft.spark.planner.cluster.connection;

@@ -1,0 +1,169 @@
+package io.arrowraft.spark.planner.optimizer;
+
+import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.AggregateFunction;
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;
+import io.arrowraft.spark.planner.pushdown.NotPushableException;
+import io.arrowraft.spark.planner.pushdown.TikvAggregates;
+import io.arrowraft.spark.planner.scan.ScanRewrite;
+import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableSchema;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+
+/**
+ * Collects the distinct grouping keys and partial aggregates that a {@link SplitAggregate} requests
+ * from the stores, and the attributes through which Spark reads them. Its methods throw {@link
+ * NotPushableException}.
+ */
+final class StoreAggregateBuilder {
+  private final CatalystExpressions expressions;
+  private final boolean floatingSum;
+
+  /** The columns of the input's primary key; empty if it has none. */
+  private final List<Expression> primaryKey;
+
+  /** The Catalyst expression from which each key and argument was translated. */
+  private final Map<Expression, org.apache.spark.sql.catalyst.expressions.Expression> sources =
+      new HashMap<>();
+
+  private final Map<Expression, Attribute> keys = new LinkedHashMap<>();
+  private final Map<AggregateCall, Attribute> aggregates = new LinkedHashMap<>();
+
+  StoreAggregateBuilder(
+      CatalystExpressions expressions, boolean floatingSum, List<Expression> primaryKey) {
+    this.expressions = expressions;
+    this.floatingSum = floatingSum;
+    this.primaryKey = primaryKey;
+  }
+
+  static StoreAggregateBuilder of(ScanInput input) {
+    ScanRewrite scan = input.scan().rewrite();
+    TableSchema schema = input.scan().schema();
+    return new StoreAggregateBuilder(
+        new CatalystExpressions(input, scan.calls()),
+        scan.options().floatingSum(),
+        schema.primaryKeyColumns().stream()
+            .<Expression>map(
+                column -> Expression.column(schema.indexOf(column.id()), column.type()))
+            .toList());
+  }
+
+  private Expression recorded(
+      Expression translated, org.apache.spark.sql.catalyst.expressions.Expression value) {
+    sources.putIfAbsent(translated, value);
+    return translated;
+  }
+
+  Expression translate(org.apache.spark.sql.catalyst.expressions.Expression value) {
+    return recorded(expressions.translate(value), value);
+  }
+
+  /** See {@link CatalystExpressions#bytesOf}. */
+  Expression bytesOf(org.apache.spark.sql.catalyst.expressions.Expression value) {
+    return recorded(expressions.bytesOf(value), value);
+  }
+
+  Expression summand(org.apache.spark.sql.catalyst.expressions.Expression value) {
+    return TikvAggregates.summand(translate(value), floatingSum);
+  }
+
+  /**
+   * Adds a grouping key and returns its attribute. Stores group strings by their bytes, and Spark
+   * merges those groups.
+   */
+  org.apache.spark.sql.catalyst.expressions.Expression key(
+      org.apache.spark.sql.catalyst.expressions.Expression value) {
+    if (CollationCalls.methodOf(value).equals(CollationCalls.SORT_KEY)) {
+      return CollationCalls.sortKeyOf(
+          key(value.children().head()), CollationCalls.collationOf(value));
+    }
+    Attribute column =
+        keys.computeIfAbsent(
+            TikvAggregates.groupKey(bytesOf(value)),
+            key -> Trees.attribute("group_col_" + keys.size(), value.dataType(), value.nullable()));
+    NotPushableException.unless(
+        column.dataType().equals(value.dataType()), "it groups by a string under two collations");
+    return column;
+  }
+
+  Attribute add(AggregateCall call) {
+    return aggregates.computeIfAbsent(
+        call,
+        first ->
+            Trees.attribute(
+                "agg_func_" + aggregates.size(), SparkTypes.toSpark(call.type()), true));
+  }
+
+  /** Adds an aggregate whose result has the type of its argument. */
+  Attribute ofOwnType(
+      AggregateFunction function, org.apache.spark.sql.catalyst.expressions.Expression value) {
+    Expression argument = translate(value);
+    NotPushableException.unless(
+        argument.type().isScalar(), "stores do not aggregate " + argument.type().sql());
+    if (function == AggregateFunction.MIN || function == AggregateFunction.MAX) {
+      TikvAggregates.ordered(argument);
+    } else if (function == AggregateFunction.FIRST) {
+      expressions
+          .calls()
+          .requireInfallible(argument); // Spark stops evaluating it once it has a value
+    }
+    return add(new AggregateCall(function, Optional.of(argument), argument.type()));
+  }
+
+  /** Adds a HyperLogLog sketch with 2<sup>bits</sup> registers. */
+  Attribute sketch(org.apache.spark.sql.catalyst.expressions.Expression value, int bits) {
+    List<Expression> arguments =
+        List.of(translate(value), Expression.Literal.of(DataType.INTEGER, (long) bits));
+    Expression register =
+        expressions.calls().of("HLL_REGISTER", arguments, FunctionCallTranslator.Mode.ANSI);
+    return add(
+        new AggregateCall(AggregateFunction.HLL_SKETCH, Optional.of(register), DataType.BINARY));
+  }
+
+  /** Returns whether the values include the entire primary key and are therefore unique. */
+  boolean includePrimaryKey(List<org.apache.spark.sql.catalyst.expressions.Expression> values) {
+    return !primaryKey.isEmpty()
+        && values.stream().map(this::bytesOf).toList().containsAll(primaryKey);
+  }
+
+  PlanStep.PartialAggregation step() {
+    NotPushableException.unless(
+        !keys.isEmpty() || !aggregates.isEmpty(), "it has no grouping keys and no aggregates");
+    return new PlanStep.PartialAggregation(
+        List.copyOf(keys.keySet()), List.copyOf(aggregates.keySet()));
+  }
+
+  /** Returns the attributes of the keys, followed by those of the aggregates. */
+  List<Attribute> output() {
+    return Stream.concat(keys.values().stream(), aggregates.values().stream()).toList();
+  }
+
+  /** Returns the Catalyst expression of a key or of an aggregate's argument, if it has one. */
+  Optional<org.apache.spark.sql.catalyst.expressions.Expression> sourceOf(Expression translated) {
+    return Optional.ofNullable(sources.get(translated));
+  }
+
+  /** Returns the unordered scan relation that outputs all requested keys and aggregates. */
+  LogicalPlan relation(ScanInput input) {
+    PlanStep.PartialAggregation step = step();
+    ScanRewrite scan = input.scan().rewrite();
+    scan.aggregate(TikvAggregates.of(step.groupBy(), step.aggregates(), input.scan().schema()));
+    return Trees.copy(
+        input.unordered(scan.build()),
+        Map.of(
+            "output", old -> Trees.seq(output()),
+            "pushedFilters", old -> Trees.seq(List.of())));
+  }
+}

@@ -1,0 +1,103 @@
+package io.arrowraft.spark.planner.pipeline;
+
+import io.arrowraft.coprocessor.engine.vector.BufferedRows;
+import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.spark.planner.pushdown.JoinKeys;
+import io.arrowraft.spark.planner.scan.PipelineInput;
+import io.arrowraft.spark.planner.scan.TikvScan;
+import io.arrowraft.table.TableSchema;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.IntStream;
+
+/**
+ * The state that all pipelines of one query share: the host, and the join keys for the scans that
+ * have not started. Confined to the thread of the query.
+ */
+public final class PipelineRun {
+  /** Up to this many rows, keys are deduplicated even if they seem too many to be useful. */
+  private static final int EXAMINED_ROWS_MAX = 1 << 16;
+
+  /** Up to this many rows, keys keep their values, so that a few can select key ranges. */
+  private static final int LISTED_ROWS_MAX = 1 << 13;
+
+  final PipelineHost host;
+  final boolean ansi;
+  final PipelineProfile profile;
+  final KeyFilters filters = new KeyFilters();
+  private final Map<TikvScan, Map<Integer, JoinKeys>> keys = new IdentityHashMap<>();
+  private final Set<TikvScan> started = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  /**
+   * Creates a run.
+   *
+   * @param ansi the mode in which the expressions were translated
+   */
+  public PipelineRun(PipelineHost host, boolean ansi, PipelineProfile profile) {
+    this.profile = profile;
+    this.host = host;
+    this.ansi = ansi;
+  }
+
+  /** Returns the result of a pipeline. It starts when the first row is requested. */
+  public PipelineHost.Rows rows(Pipeline pipeline) {
+    return new PipelineExecution(this, pipeline).rows();
+  }
+
+  /**
+   * Returns a scan that the host is about to read itself, with the join keys that it has received.
+   */
+  public TikvScan start(TikvScan scan) {
+    PipelineInput filtered = start(scan, scan.pipelineInput());
+    return keys.containsKey(scan) ? filtered.asScan(scan) : scan;
+  }
+
+  /** Adds the keys that a scan has received to its input, the most selective first. */
+  PipelineInput start(TikvScan scan, PipelineInput input) {
+    started.add(scan);
+    return input.filteredBy(
+        keys.getOrDefault(scan, Map.of()).entrySet().stream()
+            .sorted(Comparator.comparingDouble(each -> filters.fractionOf(scan, each.getKey())))
+            .map(Map.Entry::getValue)
+            .toList());
+  }
+
+  /** Passes the keys of buffered rows to the scans that they may filter. */
+  void publish(BufferedRows rows, List<Pipeline.KeyFilter> allowed) {
+    for (Pipeline.KeyFilter filter : allowed) {
+      for (Pipeline.Target target : filter.targets()) {
+        if (started.contains(target.scan())
+            || (rows.count() > EXAMINED_ROWS_MAX && !KeyFilters.isUseful(filter, rows.count()))) {
+          continue;
+        }
+        JoinKeys found = keysOf(rows.column(filter.column()), rows.count(), target);
+        if (KeyFilters.isUseful(filter, found.size())) {
+          filters.record(filter, target, found.size());
+          keys.computeIfAbsent(target.scan(), scan -> new TreeMap<>())
+              .merge(
+                  target.position(),
+                  found,
+                  BinaryOperator.minBy(Comparator.comparingInt(JoinKeys::size)));
+        }
+      }
+    }
+  }
+
+  private static JoinKeys keysOf(Vector column, int count, Pipeline.Target target) {
+    TableSchema table = target.scan().schema();
+    IntStream present = IntStream.range(0, count).filter(row -> !column.isNull(row));
+    // The unmixed hash of an integer or a string is its representation in a key set.
+    return count <= LISTED_ROWS_MAX
+        ? JoinKeys.of(
+            table,
+            target.position(),
+            present.mapToObj(row -> VectorValues.get(column, row)).toList())
+        : JoinKeys.of(table, target.position(), present.mapToLong(column::hashAt));
+  }
+}

@@ -1,0 +1,115 @@
+package io.arrowraft.spark.planner.pushdown;
+
+import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.table.DataType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+
+/**
+ * Determines from types and literals whether a call can overflow or divide by zero. A call that
+ * cannot has the same result with ANSI mode on and off, and may be evaluated for rows that Spark
+ * would have skipped.
+ *
+ * <p>For example, given {@code n INT}, {@code n + 1} can overflow, but {@code CAST(n AS BIGINT) +
+ * 1} and {@code n % 7 + 1} cannot.
+ */
+final class OverflowAnalysis {
+  /** Days from 1970 to the end of the year 9999, the limit of stored dates. */
+  private static final BigInteger STORED_DAYS = BigInteger.valueOf(2_932_897);
+
+  /** Upper bound on the year of any date stored as a 32-bit day count. */
+  private static final BigInteger YEARS = BigInteger.valueOf(6_000_000);
+
+  private static final BigInteger DAYS_OF_A_YEAR = BigInteger.valueOf(366);
+
+  private final DecimalTypes decimalTypes;
+
+  OverflowAnalysis(DecimalTypes decimalTypes) {
+    this.decimalTypes = decimalTypes;
+  }
+
+  /**
+   * Returns whether the call itself may overflow or divide by zero, ignoring failures in its
+   * arguments.
+   */
+  boolean mayOccurIn(Expression.Call call) {
+    return switch (call.function()) {
+      case ADD, SUBTRACT, MULTIPLY -> exceedsInteger(call) || exceedsDecimal(call);
+      case DIVIDE, REMAINDER -> mayBeZero(call.arguments().get(1)) || exceedsDecimal(call);
+      case NEGATE, ABS -> exceedsInteger(call);
+      case CAST -> castMayOverflow(call.arguments().get(0), call.type());
+      default -> call.function().canFail(/* ansi= */ true);
+    };
+  }
+
+  private static boolean exceedsInteger(Expression.Call call) {
+    return call.type().isInteger() && unwrapped(call).compareTo(bound(call.type())) >= 0;
+  }
+
+  private boolean exceedsDecimal(Expression.Call call) {
+    return call.arguments().get(0).type() instanceof DataType.Decimal left
+        && call.arguments().get(1).type() instanceof DataType.Decimal right
+        && decimalTypes.resultOf(call.function(), left, right).canOverflow();
+  }
+
+  private static boolean mayBeZero(Expression divisor) {
+    return !(divisor instanceof Expression.Literal literal)
+        || literal.value().filter(value -> ((Number) value).doubleValue() == 0).isPresent();
+  }
+
+  private static boolean castMayOverflow(Expression value, DataType to) {
+    if (to.isFloating()) {
+      return false;
+    }
+    if (value.type() instanceof DataType.Decimal from && to instanceof DataType.Decimal target) {
+      int carry = target.scale() < from.scale() ? 1 : 0;
+      return from.precision() - from.scale() + carry > target.precision() - target.scale();
+    }
+    return magnitude(value).compareTo(bound(to)) >= 0;
+  }
+
+  /**
+   * Returns an upper bound on the absolute value of an integer, decimal or date (in days)
+   * expression.
+   */
+  static BigInteger magnitude(Expression expression) {
+    if (expression instanceof Expression.Literal literal) {
+      Object value = literal.value().orElse(0L);
+      return value instanceof BigDecimal decimal
+          ? decimal.abs().toBigInteger().add(BigInteger.ONE)
+          : BigInteger.valueOf((Long) value).abs();
+    }
+    DataType type = expression.type();
+    if (expression instanceof Expression.Call call) {
+      return type instanceof DataType.Decimal ? bound(type) : unwrapped(call).min(bound(type));
+    }
+    return type.equals(DataType.DATE) ? STORED_DAYS : bound(type);
+  }
+
+  /** Returns the magnitude that a call's result would have if its type were unbounded. */
+  private static BigInteger unwrapped(Expression.Call call) {
+    return switch (call.function()) {
+      case ADD, SUBTRACT, DATE_ADD, DATE_DIFF -> argument(call, 0).add(argument(call, 1));
+      case MULTIPLY -> argument(call, 0).multiply(argument(call, 1));
+      case REMAINDER -> argument(call, 1);
+      case NEGATE, ABS, CAST, NULL_IF_ZERO -> argument(call, 0);
+      case TRUNC -> argument(call, 0).add(DAYS_OF_A_YEAR);
+      case YEAR, YEAR_OF_WEEK -> YEARS;
+      case QUARTER, MONTH, WEEK, DAY, DAY_OF_YEAR, DAY_OF_WEEK, HOUR, MINUTE, SECOND ->
+          DAYS_OF_A_YEAR;
+      default -> bound(call.type());
+    };
+  }
+
+  private static BigInteger argument(Expression.Call call, int position) {
+    return magnitude(call.arguments().get(position));
+  }
+
+  /** Returns the smallest integer greater than all values of a type. */
+  private static BigInteger bound(DataType type) {
+    return type instanceof DataType.Decimal decimal
+        ? BigInteger.TEN.pow(decimal.precision() - decimal.scale())
+        : BigInteger.ONE.shiftLeft(Byte.SIZE * SparkTypes.toSpark(type).defaultSize() - 1);
+  }
+}

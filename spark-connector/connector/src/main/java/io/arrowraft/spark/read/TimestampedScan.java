@@ -1,9 +1,0 @@
-package io.arrowraft.spark.read;
-
-import io.arrowraft.spark.cluster.QueryTimestamp;
-import org.apache.spark.sql.connector.read.Scan;
-
-/** A scan that reads a cluster at the timestamp of its query. */
-public interface TimestampedScan extends Scan {
-  QueryTimestamp timestamp();
-}

@@ -1,2 +1,0 @@
-/** Traverses and builds Catalyst's trees from Java. */
-package io.arrowraft.spark.shared.catalyst;
