@@ -1,9 +1,10 @@
 package io.arrowraft.sql.parser.tree.query;
 
+import io.arrowraft.sql.parser.tree.Statement;
 import java.util.List;
 
 /** A statement that needs a plan. */
-public sealed interface DataStatement {
+public sealed interface DataStatement extends Statement {
   /**
    * A query.
    *
