@@ -42,26 +42,31 @@ import org.apache.spark.unsafe.types.VariantVal;
 import scala.Option;
 
 /**
- * The outcome of a statement on our engine or on MariaDB, in a form that can be compared.
+ * The outcome of a statement on our engine or on MySQL, in a form that can be compared.
  *
  * @param rows of a query; or one row with the number of rows that any other statement matched
  * @param error MySQL's error number, or 0
  */
-record ComparedOutcome(List<List<Object>> rows, int error, String message) {
-  /** MariaDB rounds deviations and variances to at least this many fractional digits. */
+public record ComparedOutcome(List<List<Object>> rows, int error, String message) {
+  /** MySQL shows a quotient with at least this many fractional digits. */
   private static final int ROUNDED_SCALE = 4;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** A date or time, without trailing zeros in its fraction. */
-  record Temporal(String text) {
-    Temporal {
+  public record Temporal(String text) {
+    public Temporal {
       text = text.contains(".") ? text.replaceFirst("\\.?0*$", "") : text;
     }
 
+    public static Temporal currentTime() {
+      return new Temporal(Instant.now().toString().replace('T', ' ').replace("Z", ""));
+    }
+
     /** Returns whether this came from {@code NOW()}, which differs between the two servers. */
-    boolean isCurrentTime() {
+    public boolean isCurrentTime() {
       return text.matches("\\d{4}-\\S+ .*")
+          && !text.contains("-00")
           && Duration.between(Instant.parse(text.replace(' ', 'T') + "Z"), Instant.now())
                   .abs()
                   .toMinutes()
@@ -69,15 +74,15 @@ record ComparedOutcome(List<List<Object>> rows, int error, String message) {
     }
   }
 
-  boolean failed() {
+  public boolean failed() {
     return error != 0;
   }
 
-  static ComparedOutcome of(SqlSession session, String sql) {
+  public static ComparedOutcome of(SqlSession session, String sql) {
     try {
       StatementResult result = session.execute(sql);
       if (!(result instanceof QueryResult query)) {
-        return count(((UpdateResult) result).matchedRows());
+        return ofCount(((UpdateResult) result).matchedRows());
       }
       List<List<Object>> rows = new ArrayList<>();
       try (RowStream stream = query.rows()) {
@@ -96,7 +101,11 @@ record ComparedOutcome(List<List<Object>> rows, int error, String message) {
     }
   }
 
-  private static ComparedOutcome count(long rows) {
+  public static ComparedOutcome ofRows(List<List<Object>> rows) {
+    return new ComparedOutcome(rows, 0, "");
+  }
+
+  public static ComparedOutcome ofCount(long rows) {
     return new ComparedOutcome(List.of(List.of(BigDecimal.valueOf(rows))), 0, "");
   }
 
@@ -133,11 +142,11 @@ record ComparedOutcome(List<List<Object>> rows, int error, String message) {
     }
   }
 
-  static ComparedOutcome of(Connection connection, String sql) {
+  public static ComparedOutcome of(Connection connection, String sql) {
     try (Statement statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
       if (!statement.execute(sql)) {
-        return count(statement.getUpdateCount());
+        return ofCount(statement.getUpdateCount());
       }
       List<List<Object>> rows = new ArrayList<>();
       for (ResultSet result = statement.getResultSet(); result.next(); ) {
@@ -174,8 +183,8 @@ record ComparedOutcome(List<List<Object>> rows, int error, String message) {
         rows.stream().map(row -> row.subList(position, position + 1)).toList(), error, message);
   }
 
-  /** Returns whether this outcome of our engine equals MariaDB's. */
-  boolean agreesWith(ComparedOutcome reference, boolean ordered) {
+  /** Returns whether this outcome of our engine equals MySQL's. */
+  public boolean agreesWith(ComparedOutcome reference, boolean ordered) {
     if (error != reference.error || rows.size() != reference.rows.size()) {
       return false;
     }
@@ -200,7 +209,7 @@ record ComparedOutcome(List<List<Object>> rows, int error, String message) {
 
   private static boolean same(Object ours, Object theirs) {
     if (ours instanceof BigDecimal number && theirs instanceof BigDecimal expected) {
-      // MariaDB rounds deviations. The last digit of a double depends on the library.
+      // MySQL can show fewer digits. The last digit of a double depends on the library.
       return number.compareTo(expected) == 0
           || (expected.scale() >= ROUNDED_SCALE
               && number
@@ -209,7 +218,7 @@ record ComparedOutcome(List<List<Object>> rows, int error, String message) {
                           expected.setScale(Math.min(expected.scale(), 13), RoundingMode.HALF_UP))
                   == 0);
     } else if (ours instanceof JsonNode document && theirs instanceof String text) {
-      // MariaDB stores JSON as text.
+      // The driver returns JSON as a string.
       return document.equals(json(new String(text.getBytes(ISO_8859_1), UTF_8)));
     }
     return Objects.equals(ours, theirs)
@@ -217,19 +226,6 @@ record ComparedOutcome(List<List<Object>> rows, int error, String message) {
             && theirs instanceof Temporal second
             && first.isCurrentTime()
             && second.isCurrentTime());
-  }
-
-  /** Returns the first value, as the files of expected values write it. */
-  String firstValue() {
-    Object value = failed() || rows.isEmpty() ? toString() : rows.get(0).get(0);
-    if (value instanceof String text) {
-      return new String(text.getBytes(ISO_8859_1), UTF_8);
-    }
-    return value == null
-        ? "NULL"
-        : value instanceof Temporal time
-            ? time.text()
-            : value instanceof BigDecimal number ? number.toPlainString() : value.toString();
   }
 
   @Override

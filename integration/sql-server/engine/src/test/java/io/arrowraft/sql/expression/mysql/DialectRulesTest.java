@@ -16,7 +16,7 @@ import org.apache.spark.sql.catalyst.FunctionIdentifier;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
 import org.junit.jupiter.api.Test;
 
-/** The behaviour of the dialects that a comparison of values with MariaDB cannot show. */
+/** The behaviour of the dialects that a comparison of values with MySQL cannot show. */
 class DialectRulesTest {
   @Test
   void offersNoFunctionThatReadsFilesOrLoadsCode() {

@@ -1,6 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +49,7 @@ final class ExpressionGrammar {
   ExpressionGrammar(Random shapes, Random constants) throws IOException {
     this.shapes = shapes;
     this.constants = constants;
-    for (String line : MySqlExpressionsIT.lines("grammar.txt")) {
+    for (String line : readRules()) {
       String[] parts = line.split(" ", 2);
       rules.computeIfAbsent(parts[0], name -> new ArrayList<>()).add(parts[1]);
     }
@@ -122,5 +124,14 @@ final class ExpressionGrammar {
 
   static <T> T any(List<T> choices, Random random) {
     return choices.get(random.nextInt(choices.size()));
+  }
+
+  private static List<String> readRules() throws IOException {
+    try (InputStream in = ExpressionGrammar.class.getResourceAsStream("/dialect/grammar.txt")) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("#"))
+          .toList();
+    }
   }
 }
