@@ -20,6 +20,7 @@
 
   <modules>
     <module>kv-cluster/base/proto</module>
+    <module>integration/testing/testkit</module>
     <module>kv-cluster/base/keys</module>
     <module>kv-cluster/base/schema</module>
     <module>kv-cluster/base/runtime</module>
@@ -101,6 +102,7 @@
     <junit.version>5.14.4</junit.version>
     <jqwik.version>1.10.1</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <spark-testing-base.version>3.3.1_1.4.0</spark-testing-base.version>
     <tikv-client.version>3.3.5</tikv-client.version>
@@ -179,6 +181,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-simulation</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-parser</artifactId><version>${project.version}</version></dependency>
@@ -253,6 +256,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId><version>0.17.0</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
@@ -472,6 +476,7 @@
               <exclude>io/arrowraft/sql/**</exclude>
               <exclude>io/arrowraft/cli/**</exclude>
               <exclude>io/arrowraft/examples/**</exclude>
+              <exclude>io/arrowraft/testkit/**</exclude>
               <exclude>io/arrowraft/e2e/**</exclude>
               <exclude>io/arrowraft/bench/**</exclude>
             </excludes>

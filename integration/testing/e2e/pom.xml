@@ -84,6 +84,7 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-examples</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.trino.tpcds</groupId><artifactId>tpcds</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -8,6 +8,7 @@ import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dmanual.update=true} rewrites those blocks.
  */
 class SqlManualTest {
-  private static final Path PAGES =
-      Path.of(System.getProperty("arrowraft.home"), "integration/docs/sql");
+  private static final Path PAGES = SourceTree.resolve("integration/docs/sql");
   private static final Pattern EXAMPLE =
       Pattern.compile("(?ms)^```sql\\n(.*?)^```\\n(?:\\n```text\\n(.*?)^```$)?");
 

@@ -14,6 +14,7 @@ import static io.arrowraft.sql.error.SqlError.TRANSACTION_IN_PROGRESS;
 import static io.arrowraft.sql.error.SqlError.UNKNOWN_SAVEPOINT;
 import static io.arrowraft.sql.error.SqlError.UNKNOWN_VARIABLE;
 import static io.arrowraft.sql.error.SqlError.UNSUPPORTED;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,12 +68,13 @@ class SqlSessionTest {
     return session.rows("SELECT * FROM t ORDER BY id");
   }
 
-  private void awaitRunning(TestSession session) throws InterruptedException {
+  private void awaitRunning(TestSession session) {
     try (TestSession observer = first.another()) {
       String running = session.session().state().id() + "\\|.*\\|Query\\|.*";
-      while (observer.rows("SHOW PROCESSLIST").stream().noneMatch(row -> row.matches(running))) {
-        Thread.sleep(5);
-      }
+      await("the statement to run")
+          .until(
+              () ->
+                  observer.rows("SHOW PROCESSLIST").stream().anyMatch(row -> row.matches(running)));
     }
   }
 
@@ -259,13 +261,9 @@ class SqlSessionTest {
   void protectsTheSnapshotOfALongTransactionFromGarbageCollection() throws Exception {
     first.run("BEGIN");
     table(first);
-    while (!hasSqlSafePoint()) {
-      Thread.sleep(20);
-    }
+    await("a service safe point", Duration.ofMinutes(5)).until(() -> hasSqlSafePoint());
     first.run("COMMIT");
-    while (hasSqlSafePoint()) {
-      Thread.sleep(20);
-    }
+    await("its removal", Duration.ofMinutes(5)).until(() -> !hasSqlSafePoint());
   }
 
   private static boolean hasSqlSafePoint() throws IOException {
@@ -413,10 +411,13 @@ class SqlSessionTest {
                     "UPDATE t, u SET t.v = 0, u.v = (SELECT count(*) FROM items) WHERE t.id = u.id"));
     // The update locks the older table's row after it has read its input, and then waits.
     try (TestSession observer = first.another()) {
-      while (!update.isDone()
-          && !observer.rows("SELECT id FROM t WHERE id = 1 FOR UPDATE SKIP LOCKED").isEmpty()) {
-        Thread.sleep(5);
-      }
+      await("the row lock")
+          .until(
+              () ->
+                  update.isDone()
+                      || observer
+                          .rows("SELECT id FROM t WHERE id = 1 FOR UPDATE SKIP LOCKED")
+                          .isEmpty());
     }
     first.run("COMMIT");
     update.get();

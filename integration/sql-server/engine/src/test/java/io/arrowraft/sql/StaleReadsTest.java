@@ -1,11 +1,13 @@
 package io.arrowraft.sql;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks which statements of a session with {@code arrowraft_max_staleness} read stale data. */
 class StaleReadsTest {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private final TestSession writer = SqlFixture.session();
   private final TestSession reader = writer.another();
   private int value;
@@ -25,18 +28,18 @@ class StaleReadsTest {
         "INSERT INTO t VALUES (1, 0)",
         "INSERT INTO u VALUES (1, 0)");
     reader.run("SET arrowraft_max_staleness = 60");
-    SqlFixture.await(
-        "a stale read",
-        () -> {
-          increment();
-          try {
-            List<String> rows = reader.rows("SELECT v FROM u WHERE id = 1");
-            return !rows.isEmpty() && !rows.equals(current());
-          } catch (SqlException failure) {
-            assertThat(failure.error()).isEqualTo(SqlError.UNKNOWN_TABLE);
-            return false;
-          }
-        });
+    await("a stale read", WAIT_TIMEOUT)
+        .until(
+            () -> {
+              increment();
+              try {
+                List<String> rows = reader.rows("SELECT v FROM u WHERE id = 1");
+                return !rows.isEmpty() && !rows.equals(current());
+              } catch (SqlException failure) {
+                assertThat(failure.error()).isEqualTo(SqlError.UNKNOWN_TABLE);
+                return false;
+              }
+            });
   }
 
   @AfterEach
@@ -79,9 +82,8 @@ class StaleReadsTest {
     writer.run("ALTER TABLE t ADD COLUMN added INT DEFAULT 7", "DROP TABLE u");
     try (TestSession other = writer.another()) {
       other.run("SET arrowraft_max_staleness = 60");
-      SqlFixture.await(
-          "the new column",
-          () -> other.rows("SELECT * FROM t").equals(List.of("1|" + value + "|7")));
+      await("the new column", WAIT_TIMEOUT)
+          .until(() -> other.rows("SELECT * FROM t").equals(List.of("1|" + value + "|7")));
     }
 
     for (String route : List.of("local", "coprocessor")) {
@@ -90,6 +92,7 @@ class StaleReadsTest {
       assertThat(reader.rows("SELECT * FROM u")).isEqualTo(first);
     }
     reader.run("COMMIT");
-    SqlFixture.await("a later snapshot", () -> !reader.rows("SELECT * FROM t").equals(first));
+    await("a later snapshot", WAIT_TIMEOUT)
+        .until(() -> !reader.rows("SELECT * FROM t").equals(first));
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -13,6 +14,9 @@ import io.arrowraft.rows.RowQuery;
 import io.arrowraft.rows.StoredRow;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +51,7 @@ class BackupToS3LongIT {
   private static final int DOCUMENTS = 80;
 
   private final SplittableRandom random = new SplittableRandom(1);
-  private final List<Process> processes = new ArrayList<>();
+  private final List<RunningProgram> processes = new ArrayList<>();
   private SeaweedFs s3;
   private AsyncClient bank;
   private TableHandle accounts;
@@ -55,7 +59,7 @@ class BackupToS3LongIT {
 
   @AfterEach
   void stopProcesses() {
-    processes.forEach(process -> process.destroyForcibly().onExit().join());
+    processes.forEach(RunningProgram::close);
   }
 
   @Test
@@ -70,11 +74,11 @@ class BackupToS3LongIT {
       createBank();
       String from = "--pd=" + source.pdAddress();
 
-      Process backup = start("backup", key, from, "--parquet", "--rate-limit=64KiB");
+      RunningProgram backup = start("backup", key, from, "--parquet", "--rate-limit=64KiB");
       transferUntil(backup, () -> s3.size(CHECKPOINT) > 0);
       int withoutFiles = s3.size(CHECKPOINT);
       transferUntil(backup, () -> s3.size(CHECKPOINT) > withoutFiles);
-      backup.destroyForcibly().onExit().join();
+      backup.kill();
       Timestamp killed = client.await(client.timestamp());
       source.kill("store-1");
       assertThat(run(0, "backup", key, from, "--parquet")).contains("Resuming", "backup 1", "full");
@@ -87,14 +91,14 @@ class BackupToS3LongIT {
         String to = "--pd=" + target.pdAddress();
         assertThat(run(1, "restore", wrongKey, to)).contains("does not decrypt");
 
-        Process restore = start("restore", key, to, "--rate-limit=512KiB");
+        RunningProgram restore = start("restore", key, to, "--rate-limit=512KiB");
         transferUntil(
             restore,
             () ->
                 restored.await(restored.backupStatus().jobs()).stream()
                     .anyMatch(
                         job -> job.phase().equals("restoring keys") && job.done() > 2 * ACCOUNTS));
-        restore.destroyForcibly().onExit().join();
+        restore.kill();
         assertThat(restored.await(restored.tables().tables())).isEmpty();
         assertThat(run(0, "restore", key, to))
             .containsPattern("Resuming the restore after 2\\d\\d keys");
@@ -116,9 +120,9 @@ class BackupToS3LongIT {
       createBank();
       String from = "--pd=" + source.pdAddress();
 
-      Process log = start("backup log", key, from, "--interval=1s");
+      RunningProgram log = start("backup log", key, from, "--interval=1s");
       transferUntil(log, () -> output().contains("The log has reached"));
-      log.destroyForcibly().onExit().join();
+      log.kill();
       for (int i = 0; i < 20; i++) {
         transfer();
       }
@@ -229,8 +233,8 @@ class BackupToS3LongIT {
         });
   }
 
-  private void transferUntil(Process running, BooleanSupplier condition) {
-    ConditionPoller.awaitCondition(
+  private void transferUntil(RunningProgram running, BooleanSupplier condition) {
+    awaitCondition(
         "the command's progress",
         TIMEOUT,
         () -> {
@@ -249,32 +253,30 @@ class BackupToS3LongIT {
         .toList();
   }
 
-  private Process start(String name, String... options) throws IOException {
-    List<String> command = new ArrayList<>(List.of(LocalCluster.launcher().toString()));
+  private RunningProgram start(String name, String... options) throws IOException {
+    List<String> command = new ArrayList<>(List.of(SourceTree.launcher().toString()));
     command.addAll(List.of(name.split(" ")));
     command.add(LOCATION);
     command.addAll(List.of(options));
     command.addAll(s3.options());
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(data.resolve(processes.size() + ".log").toFile());
-    builder.environment().putAll(SeaweedFs.CREDENTIALS);
-    processes.add(builder.start());
+    processes.add(
+        Program.of(command)
+            .withEnvironment(SeaweedFs.CREDENTIALS)
+            .withLog(data.resolve(processes.size() + ".log"))
+            .start());
     return processes.get(processes.size() - 1);
   }
 
   private String run(int exitCode, String name, String... options) throws IOException {
-    Process process = start(name, options);
-    ConditionPoller.awaitCondition(
+    RunningProgram process = start(name, options);
+    awaitCondition(
         "the command's exit",
         TIMEOUT,
         () -> {
           transfer();
           return process.isAlive() ? Optional.of(output()) : Optional.empty();
         });
-    assertThat(process.exitValue()).as("%s", output()).isEqualTo(exitCode);
-    return output();
+    return process.awaitExit().exitedWith(exitCode);
   }
 
   /** Returns the output of the last command. */

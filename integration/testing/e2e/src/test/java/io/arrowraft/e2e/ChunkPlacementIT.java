@@ -1,5 +1,6 @@
 package io.arrowraft.e2e;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -95,7 +96,7 @@ class ChunkPlacementIT {
             .build();
     TableStage stage = client.await(client.tables().stages().stage(definition));
     schema = stage.schema();
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "three voters",
         TIMEOUT,
         () ->
@@ -116,7 +117,7 @@ class ChunkPlacementIT {
   }
 
   private void awaitChunks(String description) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         description,
         TIMEOUT,
         () ->
@@ -128,7 +129,7 @@ class ChunkPlacementIT {
   /** Replaces each replica with one on the store that has none. */
   private void moveAllReplicas(EmbeddedCluster cluster) {
     for (Peer old : region().peers()) {
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "the removal of peer " + old.getId(),
           TIMEOUT,
           () -> {
@@ -187,7 +188,7 @@ class ChunkPlacementIT {
   /** Moves the leader away from the chunks, and waits until a scan is redirected to them. */
   private void awaitRedirect(EmbeddedCluster cluster) {
 
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "a scan on a follower",
         TIMEOUT,
         () -> {

@@ -14,6 +14,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.rows.RowQuery;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.FreePorts;
 import java.math.BigDecimal;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -62,7 +63,7 @@ class ClientBadInputIT {
 
   @Test
   void failsPromptlyWhenNoPdListensAtAddress() throws Exception {
-    String address = "127.0.0.1:" + LocalCluster.freePorts(1)[0];
+    String address = "127.0.0.1:" + FreePorts.one();
     long start = System.nanoTime();
     assertRejected(
         () -> AsyncClient.connect(ClientOptions.of(address)).close(),

@@ -2,6 +2,9 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.ProgramResult;
+import io.arrowraft.testkit.TestCache;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +59,7 @@ class ClientProgramsIT {
 
   @BeforeAll
   void start(@TempDir Path data) throws Exception {
-    int[] ports = LocalCluster.freePorts(STORES + 1);
+    int[] ports = FreePorts.consecutive(STORES + 1);
     cluster = LocalCluster.start(data, STORES, ports[0], ports[1], "--split-size=4");
     victimsPort = ports[2];
   }
@@ -83,19 +86,19 @@ class ClientProgramsIT {
 
   private void check(ClientProgram program, String greeting) throws Exception {
     program.prepare();
-    ClientProgram.Outcome example = program.greet(cluster.pdAddress());
+    ProgramResult example = program.greet(cluster.pdAddress());
     assertThat(example.output()).contains(greeting);
-    assertThat(example.exitCode()).as(example.output()).isZero();
+    example.success();
 
     long victim = cluster.pid(VICTIM);
-    ClientProgram.Outcome tests =
+    ProgramResult tests =
         program.test(
             Map.of(
                 "ARROWRAFT_PD",
                 cluster.pdAddress(),
                 "ARROWRAFT_VICTIM",
                 victim + "@127.0.0.1:" + victimsPort));
-    assertThat(tests.exitCode()).as(tests.output()).isZero();
+    tests.success();
     // Verifies that the suite actually killed the store.
     cluster.awaitRestart(VICTIM, victim, RESTART_TIMEOUT);
   }

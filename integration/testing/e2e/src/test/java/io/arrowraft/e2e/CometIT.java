@@ -2,13 +2,14 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.e2e.ClientProgram.Outcome;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
+import io.arrowraft.testkit.PythonEnvironment;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,43 +42,35 @@ class CometIT {
   @Timeout(1800)
   void tpchUnderCometKeepsResultsPushdownAndJoinKeys(@TempDir Path data) throws IOException {
     Path folder = Files.createDirectories(Path.of("target", "comet").toAbsolutePath());
-    Path environment = TestCache.folder("pyspark-4.1-comet");
-    String python = environment.resolve("bin/python").toString();
-    Path jar = environment.resolve(ARTIFACT + "-" + VERSION + ".jar");
-    ClientProgram.require(
-        "Comet", folder, List.of("python3", "-m", "venv", environment.toString()));
-    ClientProgram.require(
-        "Comet", folder, List.of(python, "-m", "pip", "install", "--quiet", "pyspark==4.1.*"));
+    PythonEnvironment environment =
+        PythonEnvironment.named("pyspark-4.1-comet").install("pyspark==4.1.*");
+    Path jar = environment.home().resolve(ARTIFACT + "-" + VERSION + ".jar");
     if (!Files.exists(jar)) {
-      ClientProgram.require(
-          "Comet",
-          folder,
-          List.of(
-              "mvn",
+      Program.installed("mvn")
+          .in(folder)
+          .runOrSkip(
               "--quiet",
               "dependency:copy",
               "-Dartifact=org.apache.datafusion:" + ARTIFACT + ":" + VERSION,
-              "-DoutputDirectory=" + environment));
+              "-DoutputDirectory=" + environment.home());
     }
-    Path script =
-        LocalCluster.launcher().resolveSibling("integration/benchmarks/bench/spark/tpch.py");
+    Path script = SourceTree.resolve("integration/benchmarks/bench/spark/tpch.py");
 
-    Outcome run;
+    ProgramResult run;
     try (LocalCluster cluster = LocalCluster.start(data, 1, "--demo=0.01")) {
       run =
-          ClientProgram.run(
-              folder,
-              List.of(
-                  python,
-                  script.toString(),
+          environment
+              .python()
+              .in(folder)
+              .run(
+                  script,
                   "--comet=" + jar,
                   "--pd=" + cluster.pdAddress(),
                   "--warmups=0",
-                  "--rounds=1"),
-              Map.of("PYTHONDONTWRITEBYTECODE", "1"));
+                  "--rounds=1");
     }
 
-    assertThat(run.exitCode()).as(run.output()).isZero();
+    run.success();
     assertThat(run.output()).contains("| Q22 |");
     Totals plain = Totals.of("Arrowraft", run.output());
     Totals comet = Totals.of("Arrowraft with Comet", run.output());

@@ -2,12 +2,13 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,7 @@ class ConfigurationIT {
     Path data = directory.resolve("data");
     Path file = directory.resolve("cluster.toml");
     Files.writeString(file, "jvm.heap-size = '600MiB'\nschedule.merge-schedule-limit = 3");
-    int[] ports = LocalCluster.freePorts(3);
+    int[] ports = FreePorts.consecutive(3);
     try (LocalCluster cluster =
         LocalCluster.start(data, 1, ports[0], ports[1], "--config=" + file)) {
       String pd = "--pd=" + cluster.pdAddress();
@@ -56,12 +57,12 @@ class ConfigurationIT {
 
   @Test
   void launcherDerivesHeapAndDirectMemoryFromServerMemoryLimit() throws Exception {
-    int port = LocalCluster.freePorts(1)[0];
+    int port = FreePorts.one();
     Path file = directory.resolve("pd.toml");
     Files.writeString(
         file,
         "port = %d\ndata-dir = 'data'\npd-server.server-memory-limit = '600MiB'".formatted(port));
-    List<String> command = List.of(LocalCluster.launcher().toString(), "pd", "--config=" + file);
+    List<String> command = List.of(SourceTree.launcher().toString(), "pd", "--config=" + file);
     try (LocalCluster member = LocalCluster.launch(directory, port, command)) {
       member.await(TIMEOUT, () -> member.output().contains("ready") || !member.isAlive());
 
@@ -71,21 +72,11 @@ class ConfigurationIT {
     }
   }
 
-  private String run(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(LocalCluster.launcher().toString()));
-    command.addAll(List.of(arguments));
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("%s", command).isTrue();
-      assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-      return Files.readString(output);
-    } finally {
-      process.destroyForcibly();
-    }
+  private String run(String... arguments) {
+    return Program.of(SourceTree.launcher())
+        .withArguments(List.of(arguments))
+        .withTimeout(TIMEOUT)
+        .run()
+        .success();
   }
 }

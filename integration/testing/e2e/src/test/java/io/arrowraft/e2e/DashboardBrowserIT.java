@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.kv.coprocessor.QueryTag;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,12 +38,12 @@ class DashboardBrowserIT {
 
   @TempDir private Path directory;
 
-  private Process logBackup;
+  private RunningProgram logBackup;
 
   @AfterEach
   void stopLogBackup() {
     if (logBackup != null) {
-      logBackup.destroyForcibly().onExit().join();
+      logBackup.close();
     }
   }
 
@@ -68,22 +68,19 @@ class DashboardBrowserIT {
       client.reportJob("import", "shop.returns", "keys").progress(1_300_000, 2_000_000);
 
       logBackup =
-          launch(
+          Program.of(SourceTree.launcher())
+              .start(
                   "backup",
                   "log",
                   directory.resolve("backups").toString(),
-                  "--pd=" + cluster.pdAddress())
-              .redirectOutput(directory.resolve("backup.log").toFile())
-              .start();
+                  "--pd=" + cluster.pdAddress());
 
       // The page is not reloaded here, so this also tests that it refreshes itself.
       browser.open(root);
       cluster.await(TIMEOUT, () -> samples(browser) >= SAMPLES);
       cluster.await(
           TIMEOUT, () -> browser.text(".tiles").contains(" behind") || !logBackup.isAlive());
-      assertThat(logBackup.isAlive())
-          .as("log backup: %s", Files.readString(directory.resolve("backup.log")))
-          .isTrue();
+      assertThat(logBackup.isAlive()).as("log backup: %s", logBackup.output()).isTrue();
       assertThat(browser.all(".chart canvas", "tagName")).hasSize(4);
       assertThat(browser.text(".tiles")).contains("3 of 3");
       assertThat(browser.consoleErrors()).isEmpty();
@@ -118,7 +115,7 @@ class DashboardBrowserIT {
       load.stop();
       stopLogBackup();
 
-      signal("STOP", cluster.pid("store-3"));
+      RunningProgram.signal("STOP", cluster.pid("store-3"));
       try {
         browser.open(root);
         cluster.await(
@@ -130,7 +127,7 @@ class DashboardBrowserIT {
             .asString()
             .contains("Disconnected");
       } finally {
-        signal("CONT", cluster.pid("store-3"));
+        RunningProgram.signal("CONT", cluster.pid("store-3"));
       }
     }
   }
@@ -167,22 +164,7 @@ class DashboardBrowserIT {
     return seconds.find() ? seconds.group(1).split(",", -1).length : 0;
   }
 
-  private static ProcessBuilder launch(String... arguments) {
-    return new ProcessBuilder(
-            Stream.concat(Stream.of(LocalCluster.launcher().toString()), Stream.of(arguments))
-                .toList())
-        .redirectErrorStream(true);
-  }
-
-  private static String run(String... arguments) throws Exception {
-    Process process = launch(arguments).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output;
-  }
-
-  private static void signal(String name, long pid) throws Exception {
-    assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().waitFor())
-        .isZero();
+  private static String run(String... arguments) {
+    return Program.of(SourceTree.launcher()).withArguments(List.of(arguments)).run().success();
   }
 }

@@ -2,15 +2,16 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.SourceTree;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,8 +24,7 @@ class DistIT {
 
   @Test
   void tarballRunsFromAnyDirectoryWithOnlyJava() throws Exception {
-    String made =
-        run(folder, List.of(LocalCluster.launcher().toString(), "dist", folder.toString()));
+    String made = run(folder, List.of(SourceTree.launcher().toString(), "dist", folder.toString()));
     Path tarball = Path.of(made.lines().reduce((first, last) -> last).orElseThrow());
     Path home = Files.createDirectories(folder.resolve("at home"));
     run(folder, List.of("tar", "-xzf", tarball.toString()));
@@ -51,7 +51,7 @@ class DistIT {
     assertThat(moved.resolve("dashboards/arrowraft-dashboard.json")).exists();
     assertThat(only(moved.resolve("spark"), "arrowraft-spark-runtime-*.jar")).exists();
 
-    int[] ports = LocalCluster.freePorts(2);
+    int[] ports = FreePorts.consecutive(2);
     try (LocalCluster cluster =
         LocalCluster.launch(
             home,
@@ -113,12 +113,7 @@ class DistIT {
     }
   }
 
-  private static String run(Path folder, List<String> command) throws Exception {
-    Process process =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(BOUND_MINUTES, TimeUnit.MINUTES)).isTrue();
-    assertThat(process.exitValue()).as("output of %s: %s", command, output).isZero();
-    return output;
+  private static String run(Path folder, List<String> command) {
+    return Program.of(command).in(folder).run().success();
   }
 }

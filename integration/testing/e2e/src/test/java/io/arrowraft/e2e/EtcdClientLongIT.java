@@ -2,6 +2,8 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.ProgramResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +22,7 @@ class EtcdClientLongIT {
 
   @Test
   void jetcdClientWorksAcrossLeaderChanges(@TempDir Path data) throws Exception {
-    int[] ports = LocalCluster.freePorts(MEMBERS + 1);
+    int[] ports = FreePorts.consecutive(MEMBERS + 1);
     List<String> command = new ArrayList<>(List.of("java", "-cp", "lib/*", "EtcdProgram.java"));
     for (int member = 0; member < MEMBERS; member++) {
       command.add("127.0.0.1:" + ports[member]);
@@ -35,7 +37,7 @@ class EtcdClientLongIT {
     program.prepare();
     try (LocalCluster cluster =
         LocalCluster.start(data, 1, ports[0], ports[MEMBERS], "--pd=" + MEMBERS)) {
-      ClientProgram.Outcome outcome = program.test(Map.of());
+      ProgramResult outcome = program.test(Map.of());
       assertThat(outcome.exitCode())
           .as("on %s: %s", cluster.pdAddress(), outcome.output())
           .isZero();

@@ -1,23 +1,18 @@
 package io.arrowraft.e2e;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.io.File;
+import io.arrowraft.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.logging.Level;
-import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogType;
-import org.slf4j.LoggerFactory;
 
 /** A headless Chromium from the PATH, which downloads nothing and contacts no other server. */
 final class HeadlessBrowser implements AutoCloseable {
@@ -27,7 +22,7 @@ final class HeadlessBrowser implements AutoCloseable {
   HeadlessBrowser(Path profile) {
     ChromeOptions options =
         new ChromeOptions()
-            .setBinary(program("chromium"))
+            .setBinary(Prerequisites.executable("chromium").toFile())
             .addArguments(
                 "--headless",
                 "--disable-gpu",
@@ -49,24 +44,10 @@ final class HeadlessBrowser implements AutoCloseable {
     driver =
         new ChromeDriver(
             new ChromeDriverService.Builder()
-                .usingDriverExecutable(program("chromedriver"))
+                .usingDriverExecutable(Prerequisites.executable("chromedriver").toFile())
                 .build(),
             options);
     resize(800);
-  }
-
-  private static File program(String name) {
-    Optional<Path> found =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .map(directory -> Path.of(directory, name))
-            .filter(Files::isExecutable)
-            .findFirst();
-    if (found.isEmpty() && !Boolean.parseBoolean(System.getenv("ARROWRAFT_REQUIRE_CLIENTS"))) {
-      String notice = name + " is not installed, so the dashboard is not tested in a browser";
-      LoggerFactory.getLogger(HeadlessBrowser.class).warn(notice);
-      assumeTrue(false, notice);
-    }
-    return found.orElseThrow(() -> new AssertionError(name + " is not installed")).toFile();
   }
 
   void open(String url) {

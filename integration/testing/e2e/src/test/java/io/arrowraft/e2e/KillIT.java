@@ -1,5 +1,6 @@
 package io.arrowraft.e2e;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -7,6 +8,7 @@ import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.e2e.load.StoreInspector;
+import io.arrowraft.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +33,7 @@ class KillIT {
 
   @Test
   void noAcknowledgedWriteIsLostOverRepeatedRoundsOfKills() throws Exception {
-    int[] ports = LocalCluster.freePorts(STORES + 1);
+    int[] ports = FreePorts.consecutive(STORES + 1);
     try (LocalCluster cluster =
             LocalCluster.start(data, STORES, ports[0], ports[1], "--split-size=1");
         AsyncClient client =
@@ -39,7 +41,7 @@ class KillIT {
                 ClientOptions.of(cluster.pdAddress())
                     .withLostResponses(LostResponsePolicy.REPEAT));
         StoreInspector stores = new StoreInspector(client)) {
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "a replica on each store", RECOVERY_TIMEOUT, () -> stores.regionWithoutReplicas(STORES));
       FaultLoad.split(client, SHAPE.name());
       FaultLoad load = new FaultLoad(SHAPE, List.of(client));
@@ -59,11 +61,11 @@ class KillIT {
       assertThat(load.verify()).isEmpty();
       assertThat(load.longestGaps())
           .allSatisfy((worker, gap) -> assertThat(gap).isLessThan(GAP_MAX));
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "three replicas of each region",
           RECOVERY_TIMEOUT,
           () -> stores.regionWithoutReplicas(STORES));
-      ConditionPoller.awaitCondition("equal replicas", RECOVERY_TIMEOUT, stores::differingReplicas);
+      awaitCondition("equal replicas", RECOVERY_TIMEOUT, stores::differingReplicas);
     }
   }
 
@@ -95,11 +97,11 @@ class KillIT {
     }
     cluster.awaitRestart(name, pid, RECOVERY_TIMEOUT);
     Map<Long, Long> goal = stores.newestApplied(addresses);
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "catching up after a kill of " + name,
         RECOVERY_TIMEOUT,
         () -> stores.lagOf(addresses.get(store - 1), goal));
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "writes after a kill of " + name, RECOVERY_TIMEOUT, () -> load.stuckSince(before));
   }
 }

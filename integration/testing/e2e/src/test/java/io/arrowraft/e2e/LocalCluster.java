@@ -1,8 +1,12 @@
 package io.arrowraft.e2e;
 
-import java.io.BufferedReader;
+import static io.arrowraft.testkit.Waiting.awaitCondition;
+
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,38 +14,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** A cluster of processes started by {@code ./arrowraft up}. */
 public final class LocalCluster implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(180);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
-  private static final int PORTS_BEGIN = 10_000;
-  private static final int PORTS_END = 32_000;
   private static final Pattern PID = Pattern.compile("(pd|sql|store-\\d+): pid (\\d+).*");
 
   private static final Pattern SQL_PORT = Pattern.compile("sql: mysql .*--port (\\d+)");
 
-  private static boolean hasClassArchive;
-
   private final int pdPort;
-  private final Process process;
-  private final List<String> output = new ArrayList<>();
-  private final Map<String, Long> pids = new TreeMap<>();
+  private final RunningProgram process;
 
-  private LocalCluster(int pdPort, Process process) {
+  private LocalCluster(int pdPort, RunningProgram process) {
     this.pdPort = pdPort;
     this.process = process;
   }
 
   /** Starts a cluster on free ports and waits until it is ready. */
   static LocalCluster start(Path data, int stores, String... moreOptions) throws IOException {
-    int[] ports = freePorts(stores + 1);
+    int[] ports = FreePorts.consecutive(stores + 1);
     return start(data, stores, ports[0], ports[1], moreOptions);
   }
 
@@ -49,12 +44,12 @@ public final class LocalCluster implements AutoCloseable {
   public static LocalCluster startWithSql(Path data, int stores, String... moreOptions)
       throws IOException {
     List<String> options = new ArrayList<>(List.of(moreOptions));
-    options.add("--sql-port=" + freePorts(3)[0]);
+    options.add("--sql-port=" + FreePorts.consecutive(3)[0]);
     LocalCluster cluster = start(data, stores, options.toArray(String[]::new));
     try {
       cluster.sqlPort();
       return cluster;
-    } catch (IllegalStateException failure) {
+    } catch (RuntimeException failure) {
       cluster.close();
       throw failure;
     }
@@ -79,10 +74,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Waits until the cluster is ready. */
   void awaitReady() {
-    await(START_TIMEOUT, () -> hasPrinted("ready: pd 127.0.0.1:" + pdPort) || !process.isAlive());
-    if (!process.isAlive()) {
-      throw new IllegalStateException("the cluster did not start: " + output());
-    }
+    process.awaitLine(line -> line.startsWith("ready: pd " + pdAddress()), START_TIMEOUT);
   }
 
   /** Starts a cluster without waiting for it to become ready. */
@@ -98,7 +90,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts a cluster in a working directory with only the given options, without waiting. */
   static LocalCluster launchIn(Path folder, int pdPort, String... options) throws IOException {
     List<String> command =
-        new ArrayList<>(List.of(launcher().toString(), "up", "--pd-port=" + pdPort));
+        new ArrayList<>(List.of(SourceTree.launcher().toString(), "up", "--pd-port=" + pdPort));
     command.addAll(List.of(options));
     if (command.stream().noneMatch(option -> option.startsWith("--sql-port"))) {
       command.add("--no-sql");
@@ -107,58 +99,9 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Starts a cluster with an arbitrary command, without waiting. */
-  static LocalCluster launch(Path folder, int pdPort, List<String> command) throws IOException {
-    LocalCluster cluster =
-        new LocalCluster(
-            pdPort,
-            new ProcessBuilder(command)
-                .directory(folder.toAbsolutePath().toFile())
-                .redirectErrorStream(true)
-                .start());
-    Thread reader = new Thread(cluster::readOutput, "cluster-output");
-    reader.setDaemon(true);
-    reader.start();
-    return cluster;
-  }
-
-  /** Returns the launcher of this source tree, with its class archive ready. */
-  public static synchronized Path launcher() {
-    Path home = Path.of(System.getProperty("arrowraft.home"));
-    Path launcher = home.resolve("arrowraft");
-    if (!hasClassArchive) {
-      // Otherwise, the first server would create the archive within the timeout of its start.
-      Program.run(home.resolve("integration/tools/cli/target"), launcher, "pd", "--help");
-      hasClassArchive = true;
-    }
-    return launcher;
-  }
-
-  /**
-   * Returns consecutive ports that are currently free; the first is for the placement driver. They
-   * are below the ephemeral range, because an outgoing connection could otherwise take the port of
-   * a process that is about to start or restart.
-   */
-  public static int[] freePorts(int count) throws IOException {
-    for (int attempt = 0; attempt < 200; attempt++) {
-      int base = ThreadLocalRandom.current().nextInt(PORTS_BEGIN, PORTS_END - count);
-      if (areFree(base, count)) {
-        return IntStream.range(base, base + count).toArray();
-      }
-    }
-    throw new IllegalStateException("cannot find " + count + " consecutive free ports");
-  }
-
-  private static boolean areFree(int base, int count) {
-    for (int port = base; port < base + count; port++) {
-      try (ServerSocket probe = new ServerSocket(port)) {
-        if (probe.getLocalPort() != port) {
-          return false;
-        }
-      } catch (IOException taken) {
-        return false;
-      }
-    }
-    return true;
+  static LocalCluster launch(Path folder, int pdPort, List<String> command) {
+    return new LocalCluster(
+        pdPort, Program.of(command).in(folder).withTimeout(STOP_TIMEOUT).start());
   }
 
   public String pdAddress() {
@@ -166,11 +109,12 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Returns the most recently printed process id of {@code pd} or {@code store-N}. */
-  synchronized long pid(String name) {
-    return Optional.ofNullable(pids.get(name))
+  long pid(String name) {
+    return Optional.ofNullable(pids().get(name))
         .orElseThrow(
             () ->
-                new IllegalStateException("no process id was printed for " + name + ": " + output));
+                new IllegalStateException(
+                    "no process id was printed for " + name + ": " + output()));
   }
 
   /** Kills a process with SIGKILL. */
@@ -187,6 +131,7 @@ public final class LocalCluster implements AutoCloseable {
         timeout,
         () ->
             process
+                .handle()
                 .children()
                 .filter(child -> !isAnnounced(child.pid()))
                 .findFirst()
@@ -194,8 +139,19 @@ public final class LocalCluster implements AutoCloseable {
                 .orElse(false));
   }
 
-  private synchronized boolean isAnnounced(long pid) {
-    return pids.containsValue(pid);
+  private boolean isAnnounced(long pid) {
+    return pids().containsValue(pid);
+  }
+
+  private Map<String, Long> pids() {
+    Map<String, Long> pids = new TreeMap<>();
+    for (String line : process.lines()) {
+      Matcher announced = PID.matcher(line);
+      if (announced.matches()) {
+        pids.put(announced.group(1), Long.parseLong(announced.group(2)));
+      }
+    }
+    return pids;
   }
 
   /**
@@ -207,7 +163,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Kills the launched process itself with SIGKILL. */
   void kill() {
-    process.destroyForcibly().onExit().join();
+    process.kill();
   }
 
   boolean isAlive() {
@@ -215,80 +171,31 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   int exitCode() {
-    return process.exitValue();
+    return process.awaitExit().exitCode();
   }
 
-  synchronized String output() {
-    return String.join("\n", output);
+  String output() {
+    return String.join("\n", process.lines());
   }
 
-  /** Waits for a condition, polling every 100 ms. */
+  /** Waits for a condition, and reports the cluster's output on a timeout. */
   void await(Duration timeout, Supplier<Boolean> condition) {
-    long end = System.nanoTime() + timeout.toNanos();
-    while (!condition.get()) {
-      if (System.nanoTime() > end) {
-        throw new IllegalStateException(
-            "condition not met within " + timeout + "; cluster output:\n" + output());
-      }
-      try {
-        if (process.waitFor(100, TimeUnit.MILLISECONDS) && !condition.get()) {
-          // The process has exited, but its remaining output may not have been read yet.
-          TimeUnit.MILLISECONDS.sleep(100);
-        }
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException(interrupted);
-      }
-    }
+    awaitCondition(
+        "a condition of the cluster",
+        timeout,
+        () -> condition.get() ? Optional.empty() : Optional.of(output()));
   }
 
   /** Stops the cluster gracefully, as Ctrl-C does, and waits for it to exit. */
   void stop() {
-    // Uses the handle, because Process.destroy() would close the stream before the final output is
-    // read.
-    process.toHandle().destroy();
-    try {
-      if (!process.waitFor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException("did not stop within " + STOP_TIMEOUT + ":\n" + output());
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    process.terminate();
   }
 
   @Override
   public void close() {
-    process.destroy();
-    try {
-      if (!process.waitFor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        process.destroyForcibly();
-      }
-    } catch (InterruptedException interrupted) {
-      process.destroyForcibly();
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private synchronized boolean hasPrinted(String prefix) {
-    return output.stream().anyMatch(line -> line.startsWith(prefix));
-  }
-
-  private void readOutput() {
-    try (BufferedReader lines = process.inputReader()) {
-      String line;
-      while ((line = lines.readLine()) != null) {
-        onLine(line);
-      }
-    } catch (IOException closed) {
-      onLine("failed to read the output: " + closed.getMessage());
-    }
-  }
-
-  private synchronized void onLine(String line) {
-    output.add(line);
-    Matcher pid = PID.matcher(line);
-    if (pid.matches()) {
-      pids.put(pid.group(1), Long.parseLong(pid.group(2)));
+    try (process) {
+      process.handle().destroy();
+      process.exitsWithin(STOP_TIMEOUT);
     }
   }
 }

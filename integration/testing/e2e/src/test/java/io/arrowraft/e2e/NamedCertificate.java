@@ -1,5 +1,7 @@
 package io.arrowraft.e2e;
 
+import io.arrowraft.testkit.Prerequisites;
+import io.arrowraft.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ public record NamedCertificate(Path ca, Path cert, Path key) {
   public static NamedCertificate create(Path directory, String... hosts) throws IOException {
     Files.createDirectories(directory);
     String request =
-        Program.installed("openssl")
+        Prerequisites.executable("openssl").toString()
             + " req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30";
     String names = Stream.of(hosts).map(host -> "DNS:" + host).collect(Collectors.joining(","));
     for (String rest :
@@ -22,7 +24,7 @@ public record NamedCertificate(Path ca, Path cert, Path key) {
             " -subj /CN=node -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key"
                 + " -addext basicConstraints=CA:false -addext subjectAltName="
                 + names)) {
-      Program.run(directory, (Object[]) (request + rest).split(" "));
+      Program.of((Object[]) (request + rest).split(" ")).in(directory).run().success();
     }
     return new NamedCertificate(
         directory.resolve("ca.crt"), directory.resolve("tls.crt"), directory.resolve("tls.key"));

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -213,7 +214,7 @@ class OfficialClientIT {
       try (OfficialTransaction abandoned =
           OfficialTransaction.begin(session, pairs("abandoned", "never"))) {
         abandoned.prewrite();
-        ConditionPoller.awaitCondition(
+        awaitCondition(
             "the locks to expire",
             Duration.ofSeconds(20),
             () ->
@@ -245,7 +246,7 @@ class OfficialClientIT {
       raw.put(bytes("ttl-long"), bytes("stays"), 3_600);
       assertThat(raw.get(bytes("ttl-short"))).contains(bytes("gone soon"));
       assertThat(raw.getKeyTTL(bytes("ttl-long")).orElseThrow()).isBetween(3_500L, 3_600L);
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "a pair with a TTL of two seconds to expire",
           Duration.ofSeconds(20),
           () -> raw.get(bytes("ttl-short")).map(ByteString::toStringUtf8));

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -82,7 +83,7 @@ class OfficialClientLongIT {
         workers.start();
         long end = System.nanoTime() + RUN_TIME.toNanos();
         cluster.await(RUN_TIME.plusSeconds(10), () -> System.nanoTime() > end);
-        ConditionPoller.awaitCondition("splits under load", SPLIT_TIMEOUT, () -> unsplit(client));
+        awaitCondition("splits under load", SPLIT_TIMEOUT, () -> unsplit(client));
       }
       double moved = stores > 1 ? leadersMoved(cluster) : 0;
       System.out.printf(

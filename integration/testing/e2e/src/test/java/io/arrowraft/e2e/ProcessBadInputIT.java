@@ -2,6 +2,9 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -26,7 +29,7 @@ class ProcessBadInputIT {
 
   @Test
   void reportsPortInUse() throws Exception {
-    int[] ports = LocalCluster.freePorts(4);
+    int[] ports = FreePorts.consecutive(4);
     try (ServerSocket taken = new ServerSocket(ports[0], 1, InetAddress.getLoopbackAddress());
         LocalCluster cluster =
             LocalCluster.launch(directory.resolve("data"), 1, taken.getLocalPort(), ports[1])) {
@@ -42,7 +45,7 @@ class ProcessBadInputIT {
   void rejectsSecondClusterOnSameDirectory() throws Exception {
     Path data = directory.resolve("data");
     try (LocalCluster first = LocalCluster.start(data, 1)) {
-      int[] ports = LocalCluster.freePorts(2);
+      int[] ports = FreePorts.consecutive(2);
       try (LocalCluster second = LocalCluster.launch(data, 1, ports[0], ports[1])) {
         second.await(TIMEOUT, () -> !second.isAlive());
         assertThat(second.exitCode()).isEqualTo(1);
@@ -56,7 +59,7 @@ class ProcessBadInputIT {
   @Tag("nightly")
   void rejectsAndPreservesDataDirectoryOfAnotherCluster() throws Exception {
     Path data = directory.resolve("data");
-    int[] ports = LocalCluster.freePorts(2);
+    int[] ports = FreePorts.consecutive(2);
     try (LocalCluster cluster = LocalCluster.start(data, 1, ports[0], ports[1])) {
       cluster.stop();
     }
@@ -83,15 +86,8 @@ class ProcessBadInputIT {
     assertThat(run("--help")).contains("quickstart").contains("up");
   }
 
-  private static String run(String... arguments) throws Exception {
-    List<String> command =
-        Stream.concat(Stream.of(LocalCluster.launcher().toString()), Stream.of(arguments)).toList();
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output =
-        new String(
-            process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-    process.waitFor();
-    return output;
+  private static String run(String... arguments) {
+    return Program.of(SourceTree.launcher()).withArguments(List.of(arguments)).run().output();
   }
 
   private static List<Path> files(Path root) throws IOException {

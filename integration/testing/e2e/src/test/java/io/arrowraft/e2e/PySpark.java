@@ -2,16 +2,18 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.e2e.ClientProgram.Outcome;
 import io.arrowraft.examples.shop.ShopDemo;
 import io.arrowraft.spark.version.SupportedSpark;
-import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
+import io.arrowraft.testkit.PythonEnvironment;
+import io.arrowraft.testkit.ReferenceServer;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -28,18 +30,18 @@ final class PySpark {
       org.apache.spark.package$.MODULE$.SPARK_VERSION().replaceFirst("\\.\\d+$", "");
 
   private static final String DOCUMENTED_ADDRESS = "127.0.0.1:2379";
-  private static final Path HOME = LocalCluster.launcher().getParent();
+  private static final Path HOME = SourceTree.root();
   private static final Path PACKAGE = HOME.resolve("spark-connector/python");
   private static final Path NOTEBOOKS = HOME.resolve("notebooks");
 
   private final Path folder;
-  private final String python;
+  private final PythonEnvironment environment;
   private final String version;
 
-  private PySpark(Path folder, Path environment, String version) {
+  private PySpark(Path folder, PythonEnvironment environment, String version) {
     this.version = version;
     this.folder = folder;
-    this.python = environment.resolve("bin/python").toString();
+    this.environment = environment;
   }
 
   /**
@@ -48,29 +50,16 @@ final class PySpark {
    * @param version a minor version such as 4.2; its latest patch release is installed
    */
   static PySpark install(String version) throws IOException {
-    Path environment = TestCache.folder("pyspark-" + version);
-    PySpark spark =
-        new PySpark(
-            Files.createDirectories(Path.of("target", "pyspark-" + version).toAbsolutePath()),
-            environment,
-            version);
-    ClientProgram.require(
-        "PySpark", spark.folder, List.of("python3", "-m", "venv", environment.toString()));
-    ClientProgram.require(
-        "PySpark",
-        spark.folder,
-        List.of(
-            spark.python,
-            "-m",
-            "pip",
-            "install",
-            "--quiet",
-            PACKAGE + "[test]",
-            "--requirement",
-            NOTEBOOKS.resolve("requirements.txt").toString(),
-            "nbclient",
-            "pyspark==" + version + ".*"));
-    return spark;
+    PythonEnvironment environment =
+        PythonEnvironment.named("pyspark-" + version)
+            .install(
+                PACKAGE + "[test]",
+                "--requirement",
+                NOTEBOOKS.resolve("requirements.txt"),
+                "nbclient",
+                "pyspark==" + version + ".*");
+    Path folder = Files.createDirectories(Path.of("target", "pyspark-" + version).toAbsolutePath());
+    return new PySpark(folder, environment, version);
   }
 
   /**
@@ -91,44 +80,42 @@ final class PySpark {
   }
 
   private String pytest(LocalCluster cluster, Map<String, String> variables, String... arguments) {
-    List<String> command =
-        new ArrayList<>(List.of(python, "-m", "pytest", "-p", "no:cacheprovider"));
-    command.addAll(List.of(arguments));
-    Map<String, String> environment = new HashMap<>(variables);
-    environment.put("ARROWRAFT_PD", cluster.pdAddress());
-    environment.put("ARROWRAFT_SQL_PORT", String.valueOf(cluster.sqlPort()));
-    environment.put("PYTHONDONTWRITEBYTECODE", "1");
-    Outcome tests = ClientProgram.run(folder, command, environment);
-    assertThat(tests.exitCode()).as(tests.output()).isZero();
-    return tests.output();
+    return environment
+        .python()
+        .in(folder)
+        .withEnvironment(variables)
+        .withEnvironment(
+            Map.of(
+                "ARROWRAFT_PD",
+                cluster.pdAddress(),
+                "ARROWRAFT_SQL_PORT",
+                String.valueOf(cluster.sqlPort())))
+        .withArguments("-m", "pytest", "-p", "no:cacheprovider")
+        .withArguments(List.of(arguments))
+        .run()
+        .success();
   }
 
   /** Adds the packages of Spark Declarative Pipelines, or skips the test if that fails. */
   void installPipelines() {
-    pipInstall("Spark Declarative Pipelines", "pyspark[pipelines]==" + version + ".*");
+    environment.install("pyspark[pipelines]==" + version + ".*");
   }
 
   /** Adds the packages of Spark Connect, and returns a separate folder with pyspark-client. */
   Path installConnect() {
     Path client = folder.resolve("client");
-    pipInstall("Spark Connect", "pyspark[connect]==" + version + ".*");
-    pipInstall(
-        "Spark Connect", "--no-deps", "--target=" + client, "pyspark-client==" + version + ".*");
+    environment.install("pyspark[connect]==" + version + ".*");
+    environment.install("--no-deps", "--target=" + client, "pyspark-client==" + version + ".*");
     return client;
   }
 
-  private void pipInstall(String tested, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(python, "-m", "pip", "install", "--quiet"));
-    command.addAll(List.of(arguments));
-    ClientProgram.require(tested, folder, command);
-  }
-
   /** Runs a shell command with the programs of the virtual environment first on the path. */
-  Outcome shell(Path directory, String command) {
-    return ClientProgram.run(
-        directory,
-        List.of("bash", "-c", command),
-        Map.of("PATH", Path.of(python).getParent() + ":" + System.getenv("PATH")));
+  ProgramResult shell(Path directory, String command) {
+    String path = environment.home().resolve("bin") + ":" + System.getenv("PATH");
+    return Program.of("bash", "-c", command)
+        .in(directory)
+        .withEnvironment(Map.of("PATH", path))
+        .run();
   }
 
   /** Runs each notebook from top to bottom. */
@@ -163,12 +150,13 @@ final class PySpark {
     }
     assertThat(notebooks).isNotEmpty();
     for (Path notebook : notebooks) {
-      Outcome run =
-          ClientProgram.run(
-              folder,
-              List.of(python, "-m", "jupyter", "execute", "--timeout=600", notebook.toString()),
-              Map.of("PATH", HOME + ":" + System.getenv("PATH")));
-      assertThat(run.exitCode()).as(run.output()).isZero();
+      ProgramResult run =
+          environment
+              .python()
+              .in(folder)
+              .withEnvironment(Map.of("PATH", HOME + ":" + System.getenv("PATH")))
+              .run("-m", "jupyter", "execute", "--timeout=600", notebook);
+      run.success();
       assertThat(run.output()).as("errors are one line").doesNotContain("\tat ");
     }
   }

@@ -3,7 +3,7 @@ package io.arrowraft.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mysql.cj.jdbc.Driver;
-import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.testkit.ReferenceServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

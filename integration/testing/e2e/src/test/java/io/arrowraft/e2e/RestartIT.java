@@ -14,6 +14,7 @@ import io.arrowraft.rows.RowQuery;
 import io.arrowraft.rows.StoredRow;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.FreePorts;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ class RestartIT {
 
   @Test
   void cleanRestartKeepsDataAndStaysWithinMemoryLimit() throws Exception {
-    int[] ports = LocalCluster.freePorts(STORES + 1);
+    int[] ports = FreePorts.consecutive(STORES + 1);
     Timestamp before;
     Timestamp after;
     try (LocalCluster cluster =

@@ -1,5 +1,10 @@
 package io.arrowraft.e2e;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
+
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -20,11 +25,11 @@ final class SeaweedFs implements AutoCloseable {
   static final Map<String, String> CREDENTIALS =
       Map.of("AWS_ACCESS_KEY_ID", "tester", "AWS_SECRET_ACCESS_KEY", SECRET);
 
-  private final Process process;
+  private final RunningProgram process;
   private final int filerPort;
   private final int s3Port;
 
-  private SeaweedFs(Process process, int filerPort, int s3Port) {
+  private SeaweedFs(RunningProgram process, int filerPort, int s3Port) {
     this.process = process;
     this.filerPort = filerPort;
     this.s3Port = s3Port;
@@ -33,7 +38,7 @@ final class SeaweedFs implements AutoCloseable {
   /** Starts the server, or skips the test if {@code weed} is not installed. */
   static SeaweedFs start(Path directory) throws IOException {
     Files.createDirectories(directory);
-    ClientProgram.require("S3 storage", directory, List.of("weed", "version"));
+    Program weed = Program.installed("weed").in(directory).withLog(directory.resolve("weed.log"));
     Files.writeString(
         directory.resolve("s3.json"),
         """
@@ -41,37 +46,32 @@ final class SeaweedFs implements AutoCloseable {
           "credentials": [{"accessKey": "tester", "secretKey": "%s"}]}]}
         """
             .formatted(SECRET));
-    int[] ports = LocalCluster.freePorts(8);
-    Process process =
-        new ProcessBuilder(
-                "weed",
-                "server",
-                "-dir=.",
-                "-ip=127.0.0.1",
-                "-ip.bind=127.0.0.1",
-                "-master.telemetry=false",
-                "-master.volumeSizeLimitMB=64",
-                "-master.electionTimeout=1s",
-                "-master.port=" + ports[0],
-                "-master.port.grpc=" + ports[1],
-                "-volume.port=" + ports[2],
-                "-volume.port.grpc=" + ports[3],
-                "-volume.max=64",
-                "-volume.minFreeSpace=0",
-                "-filer.port=" + ports[4],
-                "-filer.port.grpc=" + ports[5],
-                "-s3",
-                "-s3.config=s3.json",
-                "-s3.port.iceberg=0",
-                "-s3.port=" + ports[6],
-                "-s3.port.grpc=" + ports[7])
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("weed.log").toFile())
-            .start();
+    int[] ports = FreePorts.consecutive(8);
+    RunningProgram process =
+        weed.start(
+            "server",
+            "-dir=.",
+            "-ip=127.0.0.1",
+            "-ip.bind=127.0.0.1",
+            "-master.telemetry=false",
+            "-master.volumeSizeLimitMB=64",
+            "-master.electionTimeout=1s",
+            "-master.port=" + ports[0],
+            "-master.port.grpc=" + ports[1],
+            "-volume.port=" + ports[2],
+            "-volume.port.grpc=" + ports[3],
+            "-volume.max=64",
+            "-volume.minFreeSpace=0",
+            "-filer.port=" + ports[4],
+            "-filer.port.grpc=" + ports[5],
+            "-s3",
+            "-s3.config=s3.json",
+            "-s3.port.iceberg=0",
+            "-s3.port=" + ports[6],
+            "-s3.port.grpc=" + ports[7]);
     SeaweedFs server = new SeaweedFs(process, ports[4], ports[6]);
     try {
-      ConditionPoller.awaitCondition("SeaweedFS", Duration.ofMinutes(2), server::createBucket);
+      awaitCondition("SeaweedFS", Duration.ofMinutes(2), server::createBucket);
       return server;
     } catch (RuntimeException | AssertionError failed) {
       server.close();
@@ -115,6 +115,6 @@ final class SeaweedFs implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

@@ -6,10 +6,11 @@ import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.change.SchemaJob;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
-import io.arrowraft.e2e.ClientProgram.Outcome;
 import io.arrowraft.rows.RowQuery;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.ProgramResult;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 @ExtendWith(SharedTestCluster.Resolver.class)
 class SparkPipelinesLongIT {
-  private static final Path PAGE =
-      LocalCluster.launcher().resolveSibling("integration/docs/spark/pipelines.md");
+  private static final Path PAGE = SourceTree.resolve("integration/docs/spark/pipelines.md");
 
   private PySpark spark;
   private AsyncClient client;
@@ -89,8 +89,8 @@ class SparkPipelinesLongIT {
   }
 
   private void run(String arguments) {
-    Outcome run = spark.shell(project, command + arguments);
-    assertThat(run.exitCode()).as(run.output()).isZero();
+    ProgramResult run = spark.shell(project, command + arguments);
+    run.success();
   }
 
   private void put(Object... values) {

@@ -2,6 +2,8 @@ package io.arrowraft.e2e;
 
 import io.arrowraft.e2e.load.SqlBank;
 import io.arrowraft.e2e.load.SqlWorkers;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +28,7 @@ class SqlFaultIT {
   }
 
   private static void run(Path data, int rounds) throws Exception {
-    int[] ports = LocalCluster.freePorts(3);
+    int[] ports = FreePorts.consecutive(3);
     try (LocalCluster cluster = LocalCluster.startWithSql(data, 3)) {
       LocalCluster second = launchSqlServer(data, cluster, ports);
       try (SqlWorkers workers = SqlWorkers.onLoopback(cluster.sqlPort(), ports[0])) {
@@ -56,7 +58,7 @@ class SqlFaultIT {
         data,
         0,
         List.of(
-            LocalCluster.launcher().toString(),
+            SourceTree.launcher().toString(),
             "sql-server",
             "--pd=" + cluster.pdAddress(),
             "--port=" + ports[0],

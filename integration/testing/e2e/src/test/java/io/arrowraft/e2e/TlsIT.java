@@ -2,6 +2,7 @@ package io.arrowraft.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,7 +75,7 @@ class TlsIT {
   @Tag("nightly")
   void officialGoClientConnectsWithTls() {
     GO.prepare();
-    ClientProgram.Outcome tests =
+    ProgramResult tests =
         GO.test(
             Map.of(
                 "ARROWRAFT_PD",
@@ -85,7 +86,7 @@ class TlsIT {
                 file("client.pem"),
                 "ARROWRAFT_KEY_PATH",
                 file("client.key")));
-    assertThat(tests.exitCode()).as(tests.output()).isZero();
+    tests.success();
   }
 
   private String file(String name) {

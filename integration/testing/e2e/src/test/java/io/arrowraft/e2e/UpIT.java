@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ class UpIT {
   @Test
   @Tag("nightly")
   void storesDataUnderWorkingDirectoryAndLoadsDemoTablesOnlyOnce() throws Exception {
-    int[] ports = LocalCluster.freePorts(2);
+    int[] ports = FreePorts.consecutive(2);
     String[] arguments = {"--stores=1", "--store-port=" + ports[1], "--demo=0.001"};
     try (LocalCluster cluster = LocalCluster.launchIn(folder, ports[0], arguments)) {
       cluster.awaitReady();
@@ -56,7 +57,7 @@ class UpIT {
 
   @Test
   void exitsCleanlyWhenStoppedDuringStartup() throws Exception {
-    int[] ports = LocalCluster.freePorts(2);
+    int[] ports = FreePorts.consecutive(2);
     try (LocalCluster cluster =
         LocalCluster.launchIn(folder, ports[0], "--stores=1", "--store-port=" + ports[1])) {
       cluster.await(TIMEOUT, () -> cluster.output().contains("starting a placement driver"));

@@ -1,5 +1,6 @@
 package io.arrowraft.cli;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +27,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -158,15 +158,10 @@ class ActivityCommandsIT {
 
   /** Repeats a command, because the dashboard's catalog and the placement driver's regions lag. */
   private static String awaitOutput(String expected, String... arguments) {
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    Commands.Result result = ctl(arguments);
-    for (; !result.out().contains(expected); result = ctl(arguments)) {
-      assertThat(System.nanoTime() - deadline)
-          .as("waiting for %s in %s", expected, result)
-          .isNegative();
-      LockSupport.parkNanos(200_000_000);
-    }
-    return result.out();
+    return await(expected)
+        .pollInterval(Duration.ofMillis(200))
+        .until(() -> ctl(arguments), result -> result.out().contains(expected))
+        .out();
   }
 
   private static Commands.Result ctl(String... arguments) {

@@ -1,5 +1,6 @@
 package io.arrowraft.cli;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,8 @@ import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.SourceTree;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
@@ -18,7 +21,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,7 +32,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -140,7 +141,7 @@ class AdministrationIT {
 
   @Test
   void showsGcStateAndChangesGcLifeTime() throws Exception {
-    awaitCondition(() -> ctl("gc").out().contains("service gc_worker"));
+    awaitClusterState(() -> ctl("gc").out().contains("service gc_worker"));
     assertThat(ctl("gc").out()).contains("safe point").contains("10m0s");
     assertThat(ctl("config", "set", "gc-life-time", "24h").code()).isZero();
     assertThat(JSON.readTree(ctl("gc", "--json").out()).get("life_time").asText())
@@ -230,7 +231,7 @@ class AdministrationIT {
     assertThat(ctl("config", "set", "gc-life-time", "1s").code()).isZero();
     assertThat(ctl("config", "set", "gc-run-interval", "1s").code()).isZero();
     try {
-      awaitCondition(
+      awaitClusterState(
           () -> JSON.readTree(ctl("gc", "--json").out()).get("gc_collectable").asLong() > begun);
     } finally {
       ctl("config", "set", "gc-life-time", "10m");
@@ -306,10 +307,7 @@ class AdministrationIT {
 
   @Test
   void reportsUnreachablePlacementDriver() throws IOException {
-    int free;
-    try (ServerSocket probe = new ServerSocket(0)) {
-      free = probe.getLocalPort();
-    }
+    int free = FreePorts.one();
     CommandResult result = run("ctl", "store", "--pd=127.0.0.1:" + free);
 
     assertThat(result.code()).isEqualTo(1);
@@ -374,7 +372,7 @@ class AdministrationIT {
   @Test
   void exportsTheTimesOfTheLastBackupAndOfTheLogCheckpoint() throws Exception {
     String metrics = statusAddress() + "/metrics";
-    awaitCondition(() -> !get(metrics).contains("backup_last_timestamp_seconds NaN"));
+    awaitClusterState(() -> !get(metrics).contains("backup_last_timestamp_seconds NaN"));
 
     assertThat(get(metrics).lines())
         .contains(
@@ -413,8 +411,7 @@ class AdministrationIT {
     assertThat(shown.stream().map(name -> name.replaceFirst(SERIES, "")))
         .contains("jvm_memory_used_bytes", "arrowraft_pd_regions", "arrowraft_store_regions");
     // MetricsPageTest compares this page with the metrics of a running SQL server and dashboard.
-    Path page =
-        Path.of(System.getProperty("arrowraft.home"), "integration/docs/reference/metrics.md");
+    Path page = SourceTree.resolve("integration/docs/reference/metrics.md");
     Pattern.compile("`(arrowraft_sql_\\w+|arrowraft_pd_critical_zones)` \\| (histogram)?")
         .matcher(Files.readString(page))
         .results()
@@ -461,12 +458,10 @@ class AdministrationIT {
     }
   }
 
-  private void awaitCondition(Callable<Boolean> condition) throws Exception {
-    long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - until).as(ctl("gc").out()).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-    }
+  private void awaitClusterState(Callable<Boolean> condition) {
+    await("the cluster's state", Duration.ofSeconds(90))
+        .pollInterval(Duration.ofMillis(200))
+        .until(condition);
   }
 
   private CommandResult ctl(String... arguments) {

@@ -16,9 +16,8 @@ import io.arrowraft.pd.settings.PdConfig;
 import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.runtime.threads.OpenResources;
 import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.testkit.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -52,7 +51,7 @@ class DiagnoseIT {
 
   @Test
   void describesEveryProcessWithoutUserDataOrSecrets() throws Exception {
-    int port = freePort();
+    int port = FreePorts.one();
     try (OneStoreCluster cluster = new OneStoreCluster(directory).withDashboard();
         SqlServerProcess sql =
             SqlServerProcess.start(
@@ -143,7 +142,7 @@ class DiagnoseIT {
 
   @Test
   void findsTheStoresWithoutALeaderAndNotesUnreachableProcesses() throws Exception {
-    int[] ports = {freePort(), freePort()};
+    int[] ports = {FreePorts.one(), FreePorts.one()};
     String address = "127.0.0.1:" + ports[0];
     try (OpenResources opened = new OpenResources()) {
       try (PdProcess first = member(0, ports);
@@ -199,11 +198,5 @@ class DiagnoseIT {
       }
     }
     return files;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

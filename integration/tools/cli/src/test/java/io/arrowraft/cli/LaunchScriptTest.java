@@ -2,8 +2,8 @@ package io.arrowraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -47,8 +47,6 @@ class LaunchScriptTest {
             + before
             + "launch \"$0/stamp\" "
             + command;
-    Process shell =
-        new ProcessBuilder("sh", "-c", script, cache.toString()).redirectErrorStream(true).start();
-    return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return Program.of("sh", "-c", script, cache).run().output();
   }
 }

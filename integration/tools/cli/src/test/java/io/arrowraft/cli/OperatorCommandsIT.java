@@ -1,5 +1,6 @@
 package io.arrowraft.cli;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,8 +15,8 @@ import io.arrowraft.pd.settings.RuleJson;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,10 +72,10 @@ class OperatorCommandsIT {
   @Test
   void splitsSmallRegionInHalfAndMergesIt() {
     succeeds("split-region", regionOf("key/a").id());
-    await(() -> regionOf("key/e").id() != regionOf("key/f").id());
+    awaitOperators(() -> regionOf("key/e").id() != regionOf("key/f").id());
 
     succeeds("merge-region", regionOf("key/e").id(), regionOf("key/f").id());
-    await(() -> regionOf("key/e").id() == regionOf("key/f").id());
+    awaitOperators(() -> regionOf("key/e").id() == regionOf("key/f").id());
   }
 
   private void succeeds(String kind, long region, long... ids) {
@@ -84,7 +85,7 @@ class OperatorCommandsIT {
       words.append(' ').append(id);
     }
     ctl(words.toString());
-    await(() -> finishedOperators().size() > before);
+    awaitOperators(() -> finishedOperators().size() > before);
     assertThat(finishedOperators().findValuesAsText("status")).as(kind).containsOnly("SUCCESS");
   }
 
@@ -92,11 +93,13 @@ class OperatorCommandsIT {
     return RuleJson.parse(ctl("operator history --json"));
   }
 
-  private void await(BooleanSupplier condition) {
-    long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - until).as(() -> ctl("operator")).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+  private void awaitOperators(BooleanSupplier condition) {
+    try {
+      await("the operators", Duration.ofSeconds(90))
+          .pollInterval(Duration.ofMillis(100))
+          .until(condition::getAsBoolean);
+    } catch (ConditionTimeoutException timeout) {
+      throw new AssertionError(ctl("operator"), timeout);
     }
   }
 
@@ -106,7 +109,7 @@ class OperatorCommandsIT {
 
   private PdRegion regionOf(String key) {
     Bytes wanted = Bytes.ofUtf8(key);
-    await(
+    awaitOperators(
         () ->
             client.await(client.placement().region(wanted)).flatMap(PdRegion::leader).isPresent());
     return client.await(client.placement().region(wanted)).orElseThrow();

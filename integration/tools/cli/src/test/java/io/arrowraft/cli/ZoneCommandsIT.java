@@ -1,5 +1,6 @@
 package io.arrowraft.cli;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -80,35 +80,35 @@ class ZoneCommandsIT {
       awaitLeaders("shop.orders");
 
       // The event log compares catalogs periodically, so wait for each event before the next DDL.
-      await("(?s).*Created table shop.orders.*", "event", "--kind", "ddl");
+      awaitOutput("(?s).*Created table shop.orders.*", "event", "--kind", "ddl");
       session.run("TRUNCATE shop.orders");
-      await("(?s).*truncated, copied or replaced.*", "event", "--kind", "ddl");
+      awaitOutput("(?s).*truncated, copied or replaced.*", "event", "--kind", "ddl");
       awaitLeaders("shop.orders");
       session.run(
           "INSERT INTO shop.orders VALUES (1, 1)",
           "ALTER TABLE shop.orders DROP PRIMARY KEY, ADD PRIMARY KEY (n, id)");
-      await("(?s)(.*truncated, copied or replaced){2}.*", "event", "--kind", "ddl");
+      awaitOutput("(?s)(.*truncated, copied or replaced){2}.*", "event", "--kind", "ddl");
       awaitLeaders("shop.orders");
       session.run("RENAME TABLE shop.orders TO shop.sales");
       awaitLeaders("shop.sales");
 
-      await("(?s).*renamed to shop.sales.*", "event", "--kind", "ddl");
+      awaitOutput("(?s).*renamed to shop.sales.*", "event", "--kind", "ddl");
       session.run("DROP TABLE shop.sales");
-      await("APPLIES[^\n]*\nthe cluster +a +(\\d+) of \\1\n", "zone", "primary");
+      awaitOutput("APPLIES[^\n]*\nthe cluster +a +(\\d+) of \\1\n", "zone", "primary");
     }
-    await(
+    awaitOutput(
         "(?s).*Dropped table shop.sales.*truncated, copied or replaced.*Created table shop.orders.*",
         "event",
         "--kind",
         "ddl");
-    await("(?s).*\\(primary-zone-leader\\).*", "event", "--kind", "move");
+    awaitOutput("(?s).*\\(primary-zone-leader\\).*", "event", "--kind", "move");
     assertThat(ctl("zone", "primary", "--clear").code()).isZero();
-    await("APPLIES[^\n]*\n", "zone", "primary");
+    awaitOutput("APPLIES[^\n]*\n", "zone", "primary");
   }
 
   /** The other tables are in zone a, although they have shared a region with this one. */
   private static void awaitLeaders(String table) {
-    await(
+    awaitOutput(
         "APPLIES[^\n]*\nthe cluster +a +(\\d+) of \\1\n" + table + " +b +1 of 1\n",
         "zone",
         "primary");
@@ -116,7 +116,7 @@ class ZoneCommandsIT {
 
   @Test
   void reportsTheLossOfThePlacementDriverAndTheLatencyBetweenStores() throws Exception {
-    await("(?s).*\\nb .*all SQL servers.*", "zone");
+    awaitOutput("(?s).*\\nb .*all SQL servers.*", "zone");
     Commands.Result failure = ctl("zone", "failure", "b");
     assertThat(failure.code()).isOne();
     assertThat(failure.err())
@@ -124,7 +124,7 @@ class ZoneCommandsIT {
             "no zone",
             "Unavailable if zone b fails: the placement driver, and so all transactions; all SQL servers.");
     assertThat(ctl("zone", "failure", "x").err()).contains("The known zones are: a, b, c.");
-    await(
+    awaitOutput(
         "(?s).*\nstore \\d+ \\(b\\) +[\\d.]+ .?s +- +[\\d.]+ .?s.*\npd-1( +[\\d.]+ .?s){3}.*",
         "latency");
   }
@@ -141,16 +141,10 @@ class ZoneCommandsIT {
         .body();
   }
 
-  private static void await(String pattern, String... arguments) {
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    for (Commands.Result result = ctl(arguments);
-        !result.out().matches(pattern);
-        result = ctl(arguments)) {
-      assertThat(System.nanoTime() - deadline)
-          .as("waiting for %s in %s", pattern, result)
-          .isNegative();
-      LockSupport.parkNanos(200_000_000);
-    }
+  private static void awaitOutput(String pattern, String... arguments) {
+    await(pattern)
+        .pollInterval(Duration.ofMillis(200))
+        .until(() -> ctl(arguments), result -> result.out().matches(pattern));
   }
 
   private static Commands.Result ctl(String... arguments) {

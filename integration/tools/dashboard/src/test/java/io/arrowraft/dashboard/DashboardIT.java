@@ -1,5 +1,6 @@
 package io.arrowraft.dashboard;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -117,7 +118,7 @@ class DashboardIT {
   void everyMemberShowsKeysOnlyToAdministrators() throws Exception {
     HttpClient administrator = browser(Role.ADMINISTRATOR);
     List<HttpClient> others = List.of(browser(Role.CLIENT), browser(Role.MONITOR));
-    await(() -> get(administrator, 0, PageRoute.tableUrl(TABLE)).body().contains("secret"));
+    awaitRefresh(() -> get(administrator, 0, PageRoute.tableUrl(TABLE)).body().contains("secret"));
 
     for (int member = 0; member < 3; member++) {
       for (String format : List.of("", "?format=json")) {
@@ -142,10 +143,11 @@ class DashboardIT {
     waiter.setLockTimeout(Duration.ofMinutes(5));
     CompletableFuture<Void> blocked = waiter.lock(key);
     HttpClient administrator = browser(Role.ADMINISTRATOR);
-    await(() -> get(administrator, 0, "/dashboard/sessions").body().contains("&lt;b&gt;secret"));
+    awaitRefresh(
+        () -> get(administrator, 0, "/dashboard/sessions").body().contains("&lt;b&gt;secret"));
     HttpClient monitor = browser(Role.MONITOR);
     for (String format : List.of("", "?format=json")) {
-      await(
+      awaitRefresh(
           () -> {
             String page = get(monitor, 0, "/dashboard/sessions" + format).body();
             assertThat(page).doesNotContain("secret");
@@ -160,7 +162,7 @@ class DashboardIT {
   @Test
   void escapesTableNamesAndKeysAndForbidsInlineScripts() throws Exception {
     HttpClient administrator = browser(Role.ADMINISTRATOR);
-    await(
+    awaitRefresh(
         () -> get(administrator, 0, PageRoute.tableUrl(TABLE)).body().contains("&lt;b&gt;secret"));
 
     for (String path : List.of("/dashboard/tables", PageRoute.tableUrl(TABLE))) {
@@ -229,10 +231,10 @@ class DashboardIT {
             CoprocessorCalls.STREAM, target, request, Duration.ofMinutes(1), ignoring)
         .request(10);
     HttpClient administrator = browser(Role.ADMINISTRATOR);
-    await(() -> json(administrator, "/queries").toString().contains(SECRET));
+    awaitRefresh(() -> json(administrator, "/queries").toString().contains(SECRET));
 
     HttpClient other = browser(Role.CLIENT);
-    await(() -> json(other, "/queries").toString().contains("Projection ?"));
+    awaitRefresh(() -> json(other, "/queries").toString().contains("Projection ?"));
     assertThat(json(other, "/queries").toString()).doesNotContain("secret");
     assertThat(get(other, 0, "/dashboard/queries").body()).doesNotContain("secret", "hx-post");
   }
@@ -242,12 +244,12 @@ class DashboardIT {
     HttpClient monitor = browser(Role.MONITOR);
     ReportedJob job = client.reportJob("import", "shop.orders", "keys");
     job.progress(10, 40);
-    await(() -> jobs(monitor).contains("import, shop.orders, running, 10 of 40 keys"));
+    awaitRefresh(() -> jobs(monitor).contains("import, shop.orders, running, 10 of 40 keys"));
 
     client.await(job.end(false));
 
     assertThat(jobs(monitor)).contains("import, shop.orders, failed, 10 of 40 keys");
-    await(
+    awaitRefresh(
         () -> {
           client.await(client.raw().put(Bytes.ofUtf8("a"), Bytes.ofUtf8("1")));
           return json(monitor, "/stores").at("/stores/0/load/write_p99_millis").asDouble() > 0;
@@ -274,7 +276,7 @@ class DashboardIT {
       client.await(status.recordJob(job));
     }
 
-    await(() -> jobs(monitor).contains("log backup, /stopped, no contact, starting"));
+    awaitRefresh(() -> jobs(monitor).contains("log backup, /stopped, no contact, starting"));
 
     assertThat(jobs(monitor))
         .contains("backup, /new, running, reading keys, 25%")
@@ -317,7 +319,7 @@ class DashboardIT {
       large.stores.forEach(
           store ->
               large.respond(store.id(), "ListChunks", ListChunksResponse.getDefaultInstance()));
-      await(() -> large.get("/dashboard/tables/shop.large").status() == 200);
+      awaitRefresh(() -> large.get("/dashboard/tables/shop.large").status() == 200);
 
       for (String path : List.of("", "/stores", "/tables", "/tables/shop.large", "/jobs")) {
         long began = System.nanoTime();
@@ -335,12 +337,10 @@ class DashboardIT {
     }
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - deadline).as("time after the deadline").isNegative();
-      Thread.sleep(200);
-    }
+  private static void awaitRefresh(Callable<Boolean> condition) {
+    await("the dashboard to refresh", Duration.ofSeconds(90))
+        .pollInterval(Duration.ofMillis(200))
+        .until(condition);
   }
 
   private static List<String> jobs(HttpClient browser) throws Exception {

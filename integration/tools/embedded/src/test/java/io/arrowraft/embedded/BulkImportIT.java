@@ -1,5 +1,6 @@
 package io.arrowraft.embedded;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +38,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -360,11 +360,9 @@ class BulkImportIT {
                 done -> serviceSafePoints.add(serviceSafePoints())));
 
     assertThat(serviceSafePoints).isNotEmpty().allMatch(each -> each.contains("\"import-"));
-    long until = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (serviceSafePoints().contains("\"import-")) {
-      assertThat(System.nanoTime() - until).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-    }
+    await("the removal of the service safe point")
+        .pollInterval(Duration.ofMillis(100))
+        .until(() -> !serviceSafePoints().contains("\"import-"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.arrowraft.embedded;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -78,19 +79,21 @@ class ChangeQueriesIT {
     put(table, 1, LongStream.of(599));
 
     // A region needs its own request after its leader has moved, as leaders do after a split.
-    long until = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    double requests;
-    do {
-      assertThat(System.nanoTime() - until).isNegative();
-      requests = requests();
-      assertThat(changes(table, before)).containsExactly(5L, 301L, 301L, 599L);
-    } while (requests() - requests > 1 + STORES);
+    await("one request for each store")
+        .until(
+            () -> {
+              double earlier = requests();
+              assertThat(changes(table, before)).containsExactly(5L, 301L, 301L, 599L);
+              return requests() - earlier <= 1 + STORES;
+            });
 
     // Polling lets all regions but the first hibernate, and then needs a second round of requests.
-    while (cluster.awakeReplicas() > 30) {
-      assertThat(System.nanoTime() - until).isNegative();
-      assertThat(changes(table, before)).containsExactly(5L, 301L, 301L, 599L);
-    }
+    await("hibernation")
+        .until(
+            () -> {
+              assertThat(changes(table, before)).containsExactly(5L, 301L, 301L, 599L);
+              return cluster.awakeReplicas() <= 30;
+            });
     put(table, 3, LongStream.of(302));
     assertThat(changes(table, before)).containsExactly(5L, 301L, 301L, 302L, 599L);
   }
@@ -148,11 +151,11 @@ class ChangeQueriesIT {
     put(table, 1, LongStream.range(0, 10).map(row -> 20_000 * row));
     stop();
     start();
-    long until = System.nanoTime() + Duration.ofMinutes(3).toNanos();
-    do {
-      assertThat(System.nanoTime() - until).isNegative();
-      LockSupport.parkNanos(Duration.ofSeconds(15).toNanos());
-    } while (cluster.awakeReplicas() > 30);
+    Duration interval = Duration.ofSeconds(15);
+    await("hibernation", Duration.ofMinutes(3).plus(interval))
+        .pollDelay(interval)
+        .pollInterval(interval)
+        .until(() -> cluster.awakeReplicas() <= 30);
 
     report("no query", 20, () -> LockSupport.parkNanos(Duration.ofSeconds(1).toNanos()));
     report("first query", 1, () -> assertThat(changes(table, before)).hasSize(10));
@@ -189,11 +192,9 @@ class ChangeQueriesIT {
   /** Advances the safe point, and waits until the leaders have collected a table. */
   private void collect(TableHandle table, Timestamp passed) {
     client.await(client.placement().advanceGcSafePoint(now()));
-    long until = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (versions(table) > 1 || isReadable(table, passed)) {
-      assertThat(System.nanoTime() - until).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-    }
+    await("garbage collection")
+        .pollInterval(Duration.ofMillis(100))
+        .until(() -> versions(table) <= 1 && !isReadable(table, passed));
   }
 
   private int versions(TableHandle table) {

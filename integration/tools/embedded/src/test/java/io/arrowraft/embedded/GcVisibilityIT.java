@@ -1,5 +1,6 @@
 package io.arrowraft.embedded;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,11 +53,9 @@ class GcVisibilityIT {
 
       client.await(client.placement().advanceGcSafePoint(now));
 
-      long until = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-      while (isServed(client, old)) {
-        assertThat(System.nanoTime() - until).isNegative();
-        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-      }
+      await("the safe point to reach the store")
+          .pollInterval(Duration.ofMillis(100))
+          .until(() -> !isServed(client, old));
       assertThatThrownBy(() -> read(client, old))
           .isInstanceOfSatisfying(
               ArrowraftException.class,

@@ -1,7 +1,7 @@
 package io.arrowraft.embedded;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.RoutingException;
@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +36,7 @@ class RoutingAfterLeaderChangeIT {
   private static final int REGIONS = 2000;
   private static final int SPLITS_AT_ONCE = 50;
   private static final int ATTEMPTS_MAX = 10;
-  private static final int POLL_MILLIS = 50;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final String NO_LEADER = "/regions/check/no-leader?limit=10";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
@@ -66,9 +65,9 @@ class RoutingAfterLeaderChangeIT {
       for (int change = 1; change <= 10; change++) {
         String before = leader(members);
         send("POST", members[0], "/leader/resign");
-        await(
-            () -> !List.of("", before).contains(leader(members)),
-            () -> before + " still leads, or no member does.");
+        await("a leader other than " + before, TIMEOUT)
+            .pollInterval(POLL_INTERVAL)
+            .until(() -> !List.of("", before).contains(leader(members)));
 
         awaitComplete(members);
 
@@ -81,25 +80,15 @@ class RoutingAfterLeaderChangeIT {
 
   /** Waits until the placement driver knows all regions and their leaders. */
   private void awaitComplete(String[] members) throws Exception {
-    await(
-        () -> count(members, "/regions/count") >= REGIONS && count(members, NO_LEADER) == 0,
-        () ->
-            "Regions: %s. Regions without a leader: %s"
-                .formatted(
-                    send("GET", members[0], "/regions/count").body(),
-                    send("GET", members[0], NO_LEADER).body()));
-  }
-
-  /** Polls a condition, with pauses that leave the CPU to the cluster. */
-  private static void await(Callable<Boolean> condition, Callable<String> problem)
-      throws Exception {
-    long since = System.nanoTime();
-    while (!condition.call()) {
-      if (System.nanoTime() - since > TIMEOUT.toNanos()) {
-        fail(problem.call());
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
+    await("the leaders of all regions", TIMEOUT)
+        .pollInterval(POLL_INTERVAL)
+        .untilAsserted(
+            () -> {
+              assertThat(count(members, "/regions/count"))
+                  .as("regions")
+                  .isGreaterThanOrEqualTo(REGIONS);
+              assertThat(count(members, NO_LEADER)).as("regions without a leader").isZero();
+            });
   }
 
   /**

@@ -2,14 +2,13 @@ package io.arrowraft.coprocessor.columnar.chunk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.ChildJvm;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,46 +36,25 @@ class PlanFuzzIT {
     fuzz(20_000);
   }
 
-  private void fuzz(int plans) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(
-            option ->
-                option.matches(
-                    "--(add-opens|sun-misc|enable-native).*|-XX:(TieredStop|\\+IgnoreUnrecognized).*"))
-        .forEach(command::add);
-    command.addAll(
-        List.of(
-            "-Xmx160m",
-            "-Xss512k",
-            "-XX:+UseSerialGC",
-            "-cp",
-            System.getProperty("java.class.path"),
-            PlanFuzzer.class.getName(),
-            Long.getLong("arrowraft.fuzz.seed", 1).toString(),
-            Integer.toString(plans)));
+  private void fuzz(int plans) throws IOException {
     Path log = folder.resolve("fuzzer.log");
-    Path progress = folder.resolve("progress.log");
-    Process fuzzer =
-        new ProcessBuilder(command)
-            .redirectError(log.toFile())
-            .redirectOutput(progress.toFile())
-            .start();
-    try {
+    Program program =
+        ChildJvm.of(PlanFuzzer.class, "-Xmx160m", "-Xss512k", "-XX:+UseSerialGC")
+            .withLog(folder.resolve("progress.log"))
+            .withErrorLog(log);
+    try (RunningProgram fuzzer = program.start(Long.getLong("arrowraft.fuzz.seed", 1), plans)) {
       String previous = "";
-      while (!fuzzer.waitFor(PLAN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        String current = Files.readString(progress).lines().reduce("", (earlier, later) -> later);
+      while (!fuzzer.exitsWithin(PLAN_TIMEOUT)) {
+        String current = fuzzer.output().lines().reduce("", (earlier, later) -> later);
         System.out.println(current);
         assertThat(current)
             .withFailMessage("The fuzzer is stuck: %s", current)
             .isNotEqualTo(previous);
         previous = current;
       }
-      assertThat(fuzzer.exitValue()).withFailMessage("%s", Files.readString(log)).isZero();
-    } finally {
-      fuzzer.destroyForcibly();
+      assertThat(fuzzer.awaitExit().exitCode())
+          .withFailMessage("%s", Files.readString(log))
+          .isZero();
     }
   }
 }

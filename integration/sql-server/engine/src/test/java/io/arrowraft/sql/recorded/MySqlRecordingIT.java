@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.ComparedOutcome;
 import io.arrowraft.sql.expression.mysql.FunctionNamesTest;
-import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.testkit.ReferenceServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.recorded;
 
 import io.arrowraft.sql.expression.mysql.ComparedOutcome;
-import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.testkit.ReferenceServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

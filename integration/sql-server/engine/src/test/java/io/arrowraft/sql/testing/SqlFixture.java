@@ -16,9 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /** One embedded cluster and one engine, which all tests of a JVM share. */
 public final class SqlFixture {
@@ -63,21 +60,6 @@ public final class SqlFixture {
         .with(SqlSettings.WARM_UP_TIME, Duration.ZERO)
         .with(SqlSettings.MYSQL_PORT, 0)
         .with(SqlSettings.FLIGHT_PORT, 0);
-  }
-
-  /** Waits until a condition holds. */
-  public static void await(String what, BooleanSupplier condition) {
-    await(Duration.ofMinutes(2), () -> what, condition);
-  }
-
-  public static void await(Duration timeout, Supplier<String> what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("Timed out while waiting for " + what.get());
-      }
-      LockSupport.parkNanos(5_000_000);
-    }
   }
 
   /** Creates an empty namespace and returns its name. */

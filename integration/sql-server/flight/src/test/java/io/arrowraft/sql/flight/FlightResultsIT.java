@@ -1,9 +1,9 @@
 package io.arrowraft.sql.flight;
 
 import static io.arrowraft.sql.flight.FlightTestClient.SERVER;
-import static io.arrowraft.sql.flight.FlightTestClient.await;
 import static io.arrowraft.sql.flight.FlightTestClient.fails;
 import static io.arrowraft.sql.flight.FlightTestClient.rest;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.apache.arrow.flight.FlightStatusCode.CANCELLED;
 import static org.apache.arrow.flight.FlightStatusCode.RESOURCE_EXHAUSTED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,7 +47,7 @@ class FlightResultsIT {
   void releasesAllMemory() {
     client.close();
     other.close();
-    await("the server has released its memory", () -> SERVER.allocatedBytes() == 0);
+    await("the server has released its memory").until(() -> SERVER.allocatedBytes() == 0);
   }
 
   private static double resultRows(String source) {
@@ -104,7 +104,7 @@ class FlightResultsIT {
       assertThat(resultRows("rows") - before).isLessThan(ROWS / 10.0);
       assertThat(other.isRunning("huge_result")).isTrue();
     }
-    await("the query has stopped", () -> !other.isRunning("huge_result"));
+    await("the query has stopped").until(() -> !other.isRunning("huge_result"));
     assertThat(resultRows("rows") - before).isLessThan(ROWS / 2.0);
     assertThat(client.rows("SELECT 1")).containsExactly("1");
   }

@@ -2,8 +2,8 @@ package io.arrowraft.sql.flight;
 
 import static io.arrowraft.sql.flight.FlightTestClient.ALLOCATOR;
 import static io.arrowraft.sql.flight.FlightTestClient.SERVER;
-import static io.arrowraft.sql.flight.FlightTestClient.await;
 import static io.arrowraft.sql.flight.FlightTestClient.fails;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.apache.arrow.flight.FlightStatusCode.TIMED_OUT;
 import static org.apache.arrow.flight.FlightStatusCode.UNAUTHENTICATED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -137,14 +137,14 @@ class FlightSessionsIT {
       for (int i = 0; i < 30; i++) {
         idle.add(new Socket("127.0.0.1", server.port()));
       }
-      await("sockets are closed", () -> engine.connections().evictions() == 31 - 8);
+      await("sockets are closed").until(() -> engine.connections().evictions() == 31 - 8);
 
       earlier.run("COMMIT");
       try (FlightTestClient later = FlightTestClient.connect(server, namespace)) {
         assertThat(later.rows("SELECT n, length('" + "x".repeat(100_000) + "') FROM t"))
             .containsExactly("1|100000");
       }
-      await("the buffers are released", () -> engine.connections().bytes() == 0);
+      await("the buffers are released").until(() -> engine.connections().bytes() == 0);
     } finally {
       for (Socket socket : idle) {
         socket.close();
@@ -160,7 +160,8 @@ class FlightSessionsIT {
           try (FlightTestClient observer = FlightTestClient.connect(server)) {
             for (int i = 0; i < 12; i++) {
               FlightTestClient.connect(server, namespace).drop();
-              await("sessions are closed", () -> observer.rows("SHOW PROCESSLIST").size() <= 3);
+              await("sessions are closed")
+                  .until(() -> observer.rows("SHOW PROCESSLIST").size() <= 3);
             }
           }
         });
@@ -176,7 +177,7 @@ class FlightSessionsIT {
             FlightInfo unread = client.sql().execute("SELECT * FROM t");
             ClientStreamListener upload = startIngestion(client, batch);
             fails(TIMED_OUT, SqlError.STATEMENT_TIMEOUT, upload::getResult);
-            await("the result has expired", () -> server.allocatedBytes() == 0);
+            await("the result has expired").until(() -> server.allocatedBytes() == 0);
             fails(TIMED_OUT, SqlError.STATEMENT_TIMEOUT, () -> client.rows(unread));
           }
         });
@@ -188,9 +189,9 @@ class FlightSessionsIT {
     try (FlightTestClient client = FlightTestClient.connect(SERVER, namespace);
         VectorSchemaRoot batch = oneRow()) {
       ClientStreamListener upload = startIngestion(client, batch);
-      await("the ingestion has started", () -> root.isRunning("Ingest into " + namespace));
+      await("the ingestion has started").until(() -> root.isRunning("Ingest into " + namespace));
       upload.error(new IllegalStateException("The source has failed."));
-      await("the ingestion has stopped", () -> !root.isRunning("Ingest into " + namespace));
+      await("the ingestion has stopped").until(() -> !root.isRunning("Ingest into " + namespace));
     }
     assertThat(root.rows("SELECT id FROM t")).containsExactly("1");
   }

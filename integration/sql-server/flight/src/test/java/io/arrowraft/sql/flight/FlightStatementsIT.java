@@ -2,8 +2,8 @@ package io.arrowraft.sql.flight;
 
 import static io.arrowraft.sql.flight.FlightTestClient.ALLOCATOR;
 import static io.arrowraft.sql.flight.FlightTestClient.SERVER;
-import static io.arrowraft.sql.flight.FlightTestClient.await;
 import static io.arrowraft.sql.flight.FlightTestClient.fails;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.apache.arrow.flight.FlightStatusCode.ALREADY_EXISTS;
 import static org.apache.arrow.flight.FlightStatusCode.CANCELLED;
 import static org.apache.arrow.flight.FlightStatusCode.INVALID_ARGUMENT;
@@ -56,7 +56,7 @@ class FlightStatementsIT {
   void releasesAllMemory() {
     client.close();
     other.close();
-    await("the server has released its memory", () -> SERVER.allocatedBytes() == 0);
+    await("the server has released its memory").until(() -> SERVER.allocatedBytes() == 0);
   }
 
   /** Returns one batch with the same integers in each column. */
@@ -239,9 +239,9 @@ class FlightStatementsIT {
     try (Context.CancellableContext call = Context.current().withCancellation()) {
       Runnable update = () -> client.run("UPDATE t SET n = 4711");
       CompletableFuture.runAsync(call.wrap(update));
-      await("the update waits for the lock", () -> other.isRunning("4711"));
+      await("the update waits for the lock").until(() -> other.isRunning("4711"));
     }
-    await("the update has stopped", () -> !other.isRunning("4711"));
+    await("the update has stopped").until(() -> !other.isRunning("4711"));
     other.run("COMMIT");
     assertThat(client.rows("SELECT n FROM t")).containsExactly("1");
   }
@@ -253,7 +253,7 @@ class FlightStatementsIT {
         CompletableFuture.supplyAsync(
             () ->
                 fails(CANCELLED, SqlError.INTERRUPTED, () -> client.run("UPDATE t SET n = 4712")));
-    await("the update waits for the lock", () -> other.isRunning("4712"));
+    await("the update waits for the lock").until(() -> other.isRunning("4712"));
     client.flight().doAction(new Action("CancelStatement")).forEachRemaining(none -> {});
     update.join();
     assertThat(client.rows("SELECT n FROM t")).containsExactly("0");

@@ -6,12 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.grpc.netty.NettyChannelBuilder;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.arrow.flight.CloseSessionRequest;
 import org.apache.arrow.flight.FlightClient;
 import org.apache.arrow.flight.FlightGrpcUtils;
@@ -130,14 +127,6 @@ record FlightTestClient(FlightClient flight, FlightSqlClient sql) implements Aut
     assertThat(failure.status().metadata().get("x-sql-state")).isEqualTo(error.sqlState());
     assertThat(failure.status().metadata().get("x-vendor-code")).isEqualTo("" + error.number());
     return message;
-  }
-
-  static void await(String description, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(deadline - System.nanoTime()).as("time to wait until " + description).isPositive();
-      LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-    }
   }
 
   /** Returns whether a statement of any session contains a marker. */

@@ -4,8 +4,10 @@ import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.PythonEnvironment;
+import io.arrowraft.testkit.SourceTree;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.Map;
@@ -17,15 +19,17 @@ import org.junit.jupiter.api.io.TempDir;
  * environment without PySpark. Set the property {@code pytest.filter} to select some of them.
  */
 class PythonClientsIT {
-  private static final Path HOME = Path.of(System.getProperty("arrowraft.home"));
+  private static final Path HOME = SourceTree.root();
   private static final Path TESTS = HOME.resolve("integration/sql-server/flight/src/test/python");
 
   @TempDir private Path directory;
 
   @Test
   void pythonTestsAndManualExamplesPass() throws Exception {
-    ExternalProgram python =
-        ExternalProgram.python("flight-sql", TESTS.resolve("requirements.txt"));
+    Program python =
+        PythonEnvironment.named("flight-sql")
+            .installRequirements(TESTS.resolve("requirements.txt"))
+            .python();
     LocalCertificates certificates = LocalCertificates.in(directory);
     try (SqlEngine engine =
             SqlEngine.start(
@@ -46,12 +50,11 @@ class PythonClientsIT {
               "MANUAL_UPDATE",
               Boolean.getBoolean("manual.update") ? "1" : "0",
               "PYTHONPATH",
-              HOME.resolve("spark-connector/python/src").toString(),
-              "PYTHONDONTWRITEBYTECODE",
-              "1");
+              HOME.resolve("spark-connector/python/src").toString());
       String filter = System.getProperty("pytest.filter", "");
       python
-          .in(directory, environment)
+          .in(directory)
+          .withEnvironment(environment)
           .run("-m", "pytest", "-pno:cacheprovider", "--tb=short", "-k", filter, TESTS.toString())
           .success();
     }

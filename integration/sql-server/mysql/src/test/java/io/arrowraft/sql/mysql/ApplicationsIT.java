@@ -1,7 +1,9 @@
 package io.arrowraft.sql.mysql;
 
-import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.PythonEnvironment;
+import io.arrowraft.testkit.SourceTree;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -17,8 +19,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(1200) // The first run installs packages and compiles Go's standard library.
 class ApplicationsIT {
-  private static final Path SOURCES =
-      Path.of(System.getProperty("arrowraft.home"), "integration/sql-server/mysql/src/test");
+  private static final Path SOURCES = SourceTree.resolve("integration/sql-server/mysql/src/test");
   private static final String PASSWORD = "secret";
 
   private final MySqlFixture server = MySqlFixture.shared();
@@ -34,9 +35,7 @@ class ApplicationsIT {
           "MYSQL_PASSWORD",
           PASSWORD,
           "MYSQL_DATABASE",
-          namespace,
-          "PYTHONDONTWRITEBYTECODE",
-          "1");
+          namespace);
 
   @Test
   void djangoMigratesAndRunsItsOrm() throws Exception {
@@ -50,8 +49,8 @@ class ApplicationsIT {
 
   @Test
   void goDriverRunsStatementsAndTransactions() throws Exception {
-    ExternalProgram go = new ExternalProgram("go", SOURCES.resolve("go"), environment);
-    go.require("mod", "download");
+    Program go = Program.installed("go").in(SOURCES.resolve("go")).withEnvironment(environment);
+    go.runOrSkip("mod", "download");
     go.run("test", "-count=1", "-vet=off", ".").success();
   }
 
@@ -70,7 +69,7 @@ class ApplicationsIT {
   @Test
   @Tag("nightly")
   void phpMyAdminBrowsesEditsAndExports() throws Exception {
-    new ExternalProgram("php").require("-l", "/usr/share/phpmyadmin/index.php");
+    Program.installed("php").runOrSkip("-l", "/usr/share/phpmyadmin/index.php");
     pytest("phpmyadmin");
   }
 
@@ -78,9 +77,13 @@ class ApplicationsIT {
     List<String> arguments =
         new ArrayList<>(List.of("-m", "pytest", "-pno:cacheprovider", "--tb=short"));
     arguments.addAll(List.of(options));
-    ExternalProgram.python("mysql-clients", SOURCES.resolve("python/requirements.txt"))
-        .in(SOURCES.resolve("python").resolve(application), environment)
-        .run(arguments, "")
+    PythonEnvironment.named("mysql-clients")
+        .installRequirements(SOURCES.resolve("python/requirements.txt"))
+        .python()
+        .in(SOURCES.resolve("python").resolve(application))
+        .withEnvironment(environment)
+        .withArguments(arguments)
+        .run()
         .success();
   }
 }

@@ -2,8 +2,9 @@ package io.arrowraft.sql.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,7 @@ class CommandLineClientsIT {
   private final String namespace = SqlFixture.newNamespace();
   private final String user = server.newUser(namespace, PASSWORD);
 
-  private ExternalProgram.Outcome mariadb(String password, String charset, String script)
-      throws Exception {
+  private ProgramResult mariadb(String password, String charset, String script) throws Exception {
     List<String> arguments =
         List.of(
             "--no-defaults",
@@ -30,7 +30,7 @@ class CommandLineClientsIT {
             "--default-character-set=" + charset,
             "--table",
             namespace);
-    return new ExternalProgram("mariadb").run(arguments, script);
+    return Program.installed("mariadb").withArguments(arguments).withInput(script).run();
   }
 
   @Test
@@ -81,8 +81,10 @@ class CommandLineClientsIT {
         help t
         """;
     assertThat(
-            new ExternalProgram("isql")
-                .run(List.of("-b", "-v", "-d|", "-k", connection), script)
+            Program.installed("isql")
+                .withArguments(List.of("-b", "-v", "-d|", "-k", connection))
+                .withInput(script)
+                .run()
                 .success())
         .contains("1|Bob|1.50", namespace + "||t|TABLE|", "|id|4|INT|10|4|")
         .doesNotContain("ERROR");
@@ -116,6 +118,6 @@ class CommandLineClientsIT {
                 "--rand-type=uniform",
                 "--table-size=500"));
     arguments.addAll(List.of(command));
-    return new ExternalProgram("sysbench").run(arguments, "").success();
+    return Program.installed("sysbench").withArguments(arguments).run().success();
   }
 }

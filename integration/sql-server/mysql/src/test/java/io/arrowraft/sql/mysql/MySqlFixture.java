@@ -1,5 +1,6 @@
 package io.arrowraft.sql.mysql;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.config.Configuration;
@@ -13,11 +14,9 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -30,7 +29,6 @@ public final class MySqlFixture implements AutoCloseable {
 
   private static final AtomicInteger USERS = new AtomicInteger();
   private static final MySqlFixture SHARED = new MySqlFixture(SqlFixture.engine());
-  private static final Duration WAIT_MAX = Duration.ofSeconds(60);
 
   private final SqlEngine engine;
   private final MySqlServer server;
@@ -125,27 +123,9 @@ public final class MySqlFixture implements AutoCloseable {
     return rows;
   }
 
-  /** Waits until a condition holds. */
-  public static void await(String what, Callable<Boolean> condition) throws Exception {
-    await(what, WAIT_MAX, Duration.ofMillis(5), condition);
-  }
-
-  /** Waits for a condition that takes long to hold, or is expensive to test. */
-  public static void await(
-      String what, Duration timeout, Duration interval, Callable<Boolean> condition)
-      throws Exception {
-    long started = System.nanoTime();
-    while (!condition.call()) {
-      if (System.nanoTime() - started > timeout.toNanos()) {
-        throw new AssertionError("Timed out waiting until " + what);
-      }
-      Thread.sleep(interval.toMillis());
-    }
-  }
-
   /** Waits until all connections have ended, and asserts that they have released everything. */
   void assertNothingIsLeaked() throws Exception {
-    await("all connections have ended", () -> server.connectionCount() == 0);
+    await("all connections have ended").until(() -> server.connectionCount() == 0);
     assertThat(server.reservedBytes()).isZero();
     assertThat(engine.context().meters().get("arrowraft_sql_sessions").gauge().value()).isZero();
   }

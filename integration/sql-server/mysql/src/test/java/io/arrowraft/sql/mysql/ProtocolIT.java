@@ -12,6 +12,7 @@ import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_FETCH;
 import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_PREPARE;
 import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_RESET;
 import static io.arrowraft.sql.mysql.ConnectionCommands.STMT_SEND_LONG_DATA;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -285,7 +286,7 @@ class ProtocolIT {
           waiter.send(command(ConnectionCommands.QUIT));
         }
       }
-      MySqlFixture.await("the waiter has ended", () -> server.server().connectionCount() == 1);
+      await("the waiter has ended").until(() -> server.server().connectionCount() == 1);
       assertThat(holder.query("SELECT n FROM t WHERE id = 2 FOR UPDATE"))
           .containsExactly("1", "EOF 3");
     }
@@ -293,8 +294,8 @@ class ProtocolIT {
 
   private static void awaitLockWait() throws Exception {
     try (TestSession root = SqlFixture.session(server.engine(), Dialect.MYSQL, namespace)) {
-      MySqlFixture.await(
-          "the statement runs", () -> root.rows("SHOW FULL PROCESSLIST").toString().contains(LOCK));
+      await("the statement runs")
+          .until(() -> root.rows("SHOW FULL PROCESSLIST").toString().contains(LOCK));
     }
   }
 

@@ -2,9 +2,12 @@ package io.arrowraft.sql.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.testing.ExternalProgram;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.PythonEnvironment;
+import io.arrowraft.testkit.ReferenceServer;
+import io.arrowraft.testkit.SourceTree;
+import io.arrowraft.testkit.TestCache;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,8 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("nightly")
 class RealApplicationsIT {
-  private static final Path SOURCES =
-      Path.of(System.getProperty("arrowraft.home"), "integration/sql-server/mysql/src/test");
+  private static final Path SOURCES = SourceTree.resolve("integration/sql-server/mysql/src/test");
 
   /**
    * Each group is a separate run, which has its own timeout and creates only its own tables. {@code
@@ -61,16 +63,18 @@ class RealApplicationsIT {
     "php, laravel.php"
   })
   void applicationBehavesAsOnMySql(String interpreter, String script) throws Exception {
-    assertSameOutput(new ExternalProgram(interpreter), script);
+    assertSameOutput(Program.installed(interpreter), script);
   }
 
   @Test
   void airflowBehavesAsOnMySql() throws Exception {
     Path requirements = SOURCES.resolve("applications/airflow-requirements.txt");
-    assertSameOutput(ExternalProgram.python("airflow", requirements), "apache_airflow.py");
+    assertSameOutput(
+        PythonEnvironment.named("airflow").installRequirements(requirements).python(),
+        "apache_airflow.py");
   }
 
-  private void assertSameOutput(ExternalProgram program, String script) throws Exception {
+  private void assertSameOutput(Program program, String script) throws Exception {
 
     String expected = run(program, script, mysqlPort());
     assertThat(run(program, script, ours.port())).isEqualTo(expected);
@@ -92,8 +96,10 @@ class RealApplicationsIT {
   }
 
   private Set<String> passedByDjango(String modules, int port) throws Exception {
-    ExternalProgram python =
-        ExternalProgram.python("mysql-clients", SOURCES.resolve("python/requirements.txt"));
+    Program python =
+        PythonEnvironment.named("mysql-clients")
+            .installRequirements(SOURCES.resolve("python/requirements.txt"))
+            .python();
     return run(python, "django_suite.py", port, modules.split(" "))
         .lines()
         .filter(line -> line.startsWith("passed "))
@@ -201,8 +207,10 @@ class RealApplicationsIT {
       throws Exception {
     Stream<String> server =
         Stream.of("--host=" + MySqlFixture.HOST, "--port=" + port, "--user=root");
-    return new ExternalProgram(program)
-        .run(Stream.concat(server, Stream.of(arguments)).toList(), input)
+    return Program.installed(program)
+        .withArguments(Stream.concat(server, Stream.of(arguments)).toList())
+        .withInput(input)
+        .run()
         .success();
   }
 
@@ -212,7 +220,7 @@ class RealApplicationsIT {
     return ReferenceServer.mysql().port();
   }
 
-  private String run(ExternalProgram interpreter, String script, int port, String... arguments)
+  private String run(Program interpreter, String script, int port, String... arguments)
       throws Exception {
     Map<String, String> environment =
         Map.of(
@@ -226,12 +234,14 @@ class RealApplicationsIT {
             "",
             "MYSQL_DATABASE",
             database,
-            "PYTHONDONTWRITEBYTECODE",
-            "1");
+            "PYTHONPYCACHEPREFIX",
+            TestCache.folder("bytecode").toString());
     String path = SOURCES.resolve("applications").resolve(script).toString();
     return interpreter
-        .in(Path.of("target"), environment)
-        .run(Stream.concat(Stream.of(path), Stream.of(arguments)).toList(), "")
+        .in(Path.of("target"))
+        .withEnvironment(environment)
+        .withArguments(Stream.concat(Stream.of(path), Stream.of(arguments)).toList())
+        .run()
         .success();
   }
 }

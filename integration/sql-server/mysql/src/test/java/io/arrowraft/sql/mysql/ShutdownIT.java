@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql;
 
-import static io.arrowraft.sql.mysql.MySqlFixture.await;
 import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +26,7 @@ class ShutdownIT {
 
       assertThat(server.engine().drain(Duration.ZERO)).isPositive();
 
-      await("the idle connection is closed", () -> server.server().connectionCount() == 1);
+      await("the idle connection is closed").until(() -> server.server().connectionCount() == 1);
       assertThatThrownBy(() -> run(idle, "SELECT 1")).isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> server.connectTo(namespace))
           .hasMessageContaining("shutdown in progress");
@@ -45,7 +45,7 @@ class ShutdownIT {
       run(writer, "CREATE TABLE t (id INT PRIMARY KEY)");
       FutureTask<Integer> acknowledged = new FutureTask<>(() -> insertUntilClosed(writer));
       new Thread(acknowledged).start();
-      await("rows arrive", () -> !rows(other, "SELECT id FROM t WHERE id = 3").isEmpty());
+      await("rows arrive").until(() -> !rows(other, "SELECT id FROM t WHERE id = 3").isEmpty());
 
       assertThat(server.engine().drain(Duration.ofMinutes(1))).isZero();
 

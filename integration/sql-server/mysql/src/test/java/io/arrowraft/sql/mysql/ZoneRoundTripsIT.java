@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql;
 
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 
-import io.arrowraft.sql.testing.SqlFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("nightly")
 class ZoneRoundTripsIT {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration ROUND_TRIP = Duration.ofMillis(200);
   private static final int RUNS_MAX = 20;
   private static final Path GUIDE = Path.of("../../docs/operations/zones.md");
@@ -122,8 +123,8 @@ class ZoneRoundTripsIT {
             "Hibernating",
             "1",
             () -> {
-              SqlFixture.await(
-                  "hibernation", () -> cluster.metric("a", "arrowraft_store_awake_replicas") <= 1);
+              await("hibernation", WAIT_TIMEOUT)
+                  .until(() -> cluster.metric("a", "arrowraft_store_awake_replicas") <= 1);
               // The lease outlasts the start of hibernation.
               run(far, "SELECT SLEEP(1)");
               return time(local, near, CASES.get(0));

@@ -2,10 +2,10 @@ package io.arrowraft.sql.mysql;
 
 import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.testing.DelayProxy;
-import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.DelayProxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that stale reads need nothing from other zones, and that they wake no region. */
 @Tag("nightly")
 class ZoneStaleReadsIT {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final int ROWS = 6_000;
   private static final String JOIN =
       "SELECT COUNT(*), SUM(t.v) FROM t JOIN u ON t.id = u.id WHERE t.id < #";
@@ -59,8 +60,8 @@ class ZoneStaleReadsIT {
         assertThat(rows(observer, "SELECT SUM(v) FROM t")).containsExactly("" + 2 * ROWS);
         awaitValue(far, 2);
         // The SQL servers poll the catalog's region, which has one replica in the zone.
-        SqlFixture.await(
-            "hibernation", () -> cluster.metric("b", "arrowraft_store_awake_replicas") <= 1);
+        await("hibernation", WAIT_TIMEOUT)
+            .until(() -> cluster.metric("b", "arrowraft_store_awake_replicas") <= 1);
         long readIndexes = cluster.metric("b", "arrowraft_store_reads_index_total");
 
         readOnEveryRoute(far, 5_900, 2);
@@ -74,15 +75,15 @@ class ZoneStaleReadsIT {
   }
 
   private static void awaitValue(Connection connection, int value) {
-    SqlFixture.await(
-        "a stale read of " + value,
-        () -> {
-          try {
-            return rows(connection, "SELECT v FROM t WHERE id = 1").equals(List.of("" + value));
-          } catch (SQLException failure) {
-            throw new AssertionError(failure);
-          }
-        });
+    await("a stale read of " + value, WAIT_TIMEOUT)
+        .until(
+            () -> {
+              try {
+                return rows(connection, "SELECT v FROM t WHERE id = 1").equals(List.of("" + value));
+              } catch (SQLException failure) {
+                throw new AssertionError(failure);
+              }
+            });
   }
 
   private static void readOnEveryRoute(Connection connection, int limit, int value)

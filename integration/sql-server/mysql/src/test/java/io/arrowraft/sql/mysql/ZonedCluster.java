@@ -1,5 +1,6 @@
 package io.arrowraft.sql.mysql;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -26,14 +27,12 @@ import io.arrowraft.server.settings.StoreSettings;
 import io.arrowraft.server.store.StoreNode;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.testing.DelayProxy;
-import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.table.row.TableKeys;
+import io.arrowraft.testkit.DelayProxy;
+import io.arrowraft.testkit.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -51,6 +50,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * zone a. All traffic between stores, and from an SQL server to another zone, passes a proxy.
  */
 final class ZonedCluster implements AutoCloseable {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> ZONES = List.of("a", "b", "c");
   private static final String HOST = "127.0.0.1";
   private static final String ADVERTISED_HOST = "127.0.0.2";
@@ -98,10 +98,7 @@ final class ZonedCluster implements AutoCloseable {
                 handler,
                 Telemetry.unexposed(new SimpleMeterRegistry())));
     for (String zone : ZONES) {
-      int port;
-      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
-        port = free.getLocalPort();
-      }
+      int port = FreePorts.one();
       betweenStores.add(opened.add(DelayProxy.start(ADVERTISED_HOST, port, 0)));
       Configuration settings =
           StoreSettings.inJvm(
@@ -176,27 +173,27 @@ final class ZonedCluster implements AutoCloseable {
 
   private void moveLeadersToZoneA() {
     StoreNode primary = stores.get(0);
-    SqlFixture.await(
-        "three voters in each region, and the leaders in zone a",
-        () -> {
-          for (RegionView replica : primary.regions().regions()) {
-            stores.stream()
-                .skip(1)
-                .forEach(
-                    store ->
-                        store
-                            .replicas()
-                            .transferLeader(replica.region().getId(), replica.peer().getId()));
-          }
-          return primary.regions().regions().stream()
-              .allMatch(
-                  replica ->
-                      replica.isLeader()
-                          && replica.region().getPeersList().stream()
-                                  .filter(peer -> peer.getRole() == PeerRole.Voter)
-                                  .count()
-                              == ZONES.size());
-        });
+    await("three voters in each region, and the leaders in zone a", WAIT_TIMEOUT)
+        .until(
+            () -> {
+              for (RegionView replica : primary.regions().regions()) {
+                stores.stream()
+                    .skip(1)
+                    .forEach(
+                        store ->
+                            store
+                                .replicas()
+                                .transferLeader(replica.region().getId(), replica.peer().getId()));
+              }
+              return primary.regions().regions().stream()
+                  .allMatch(
+                      replica ->
+                          replica.isLeader()
+                              && replica.region().getPeersList().stream()
+                                      .filter(peer -> peer.getRole() == PeerRole.Voter)
+                                      .count()
+                                  == ZONES.size());
+            });
   }
 
   /** Returns the value of a counter or gauge of the store in a zone. */

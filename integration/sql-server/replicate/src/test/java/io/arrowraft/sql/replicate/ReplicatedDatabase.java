@@ -14,13 +14,14 @@ import io.arrowraft.sql.replicate.source.SourceServer;
 import io.arrowraft.sql.replicate.source.TableSelection;
 import io.arrowraft.sql.replicate.state.ReplicaCatalog;
 import io.arrowraft.sql.replicate.state.ReplicaTable;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;
+import io.arrowraft.testkit.ReferenceServer;
+import io.arrowraft.testkit.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A new database of a real server, and its replica in the cluster of {@link SqlFixture}. */
 final class ReplicatedDatabase implements AutoCloseable {
@@ -160,15 +162,18 @@ final class ReplicatedDatabase implements AutoCloseable {
 
   /** Waits until a condition holds, and fails as soon as the newest replicator does. */
   void await(String what, BooleanSupplier condition) {
-    SqlFixture.await(
-        WAIT_MAX,
-        () -> what + "; " + notes,
-        () -> {
-          if (!runs.isEmpty()) {
-            runs.get(runs.size() - 1).getNow(null);
-          }
-          return condition.getAsBoolean();
-        });
+    try {
+      Waiting.await(what, WAIT_MAX)
+          .until(
+              () -> {
+                if (!runs.isEmpty()) {
+                  runs.get(runs.size() - 1).getNow(null);
+                }
+                return condition.getAsBoolean();
+              });
+    } catch (ConditionTimeoutException timeout) {
+      throw new AssertionError("Timed out waiting until " + what + "; " + notes, timeout);
+    }
   }
 
   /** Waits until the replica has every transaction, and each table is live or has failed. */

@@ -10,10 +10,11 @@ import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
 import io.arrowraft.sql.replicate.source.SourceException;
 import io.arrowraft.sql.replicate.source.SourceServer;
 import io.arrowraft.sql.replicate.state.ReplicaTable.Phase;
-import io.arrowraft.sql.testing.ExternalProgram;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ReferenceServer;
+import io.arrowraft.testkit.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("nightly")
 class ReplicationCasesIT {
-  private static final Path HOME = Path.of(System.getProperty("arrowraft.home"));
+  private static final Path HOME = SourceTree.root();
   private static final String[] GTIDS = {
     "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--binlog-transaction-compression=ON"
   };
@@ -506,8 +507,9 @@ class ReplicationCasesIT {
               db.database,
               "PYTHONDONTWRITEBYTECODE",
               "1");
-      new ExternalProgram("python3")
-          .in(Path.of("target"), environment)
+      Program.installed("python3")
+          .in(Path.of("target"))
+          .withEnvironment(environment)
           .run(
               HOME.resolve("integration/sql-server/mysql/src/test/applications/wordpress.py")
                   .toString())

@@ -6,8 +6,8 @@ import io.arrowraft.sql.replicate.source.SourceAddress;
 import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
 import io.arrowraft.sql.replicate.source.SourcePosition;
 import io.arrowraft.sql.replicate.source.SourceServer;
-import io.arrowraft.sql.testing.ExternalProgram;
-import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ReferenceServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -137,8 +137,8 @@ class ReplicationRateIT {
             "--table-size=110000",
             "--rand-type=uniform",
             "--threads=4");
-    return new ExternalProgram("sysbench")
-        .run(Stream.concat(common, Stream.of(arguments)).toArray(String[]::new))
+    return Program.installed("sysbench")
+        .run(Stream.concat(common, Stream.of(arguments)).toArray())
         .success();
   }
 }

@@ -2,10 +2,12 @@ package io.arrowraft.e2e.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.NamedCertificate;
-import io.arrowraft.e2e.Program;
 import io.arrowraft.runtime.threads.OpenResources;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Prerequisites;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ class ConfinedWritesIT {
   @Test
   void serversWriteOnlyToTheirDirectories() throws IOException {
     tls = NamedCertificate.create(directory.resolve("tls"), "localhost");
-    int[] ports = LocalCluster.freePorts(6);
+    int[] ports = FreePorts.consecutive(6);
     String pd = " --pd=localhost:" + ports[0];
     String store =
         "store run --advertise-host=localhost --set=memory-usage-limit=1GiB --address=127.0.0.1:%d --status-address=127.0.0.1:%d";
@@ -46,7 +48,7 @@ class ConfinedWritesIT {
     Path stale = Files.createDirectories(data("sql").resolve("ARROWRAFT.scratch/blockmgr-0/00"));
 
     try (OpenResources opened = new OpenResources()) {
-      List<Program> servers = new ArrayList<>();
+      List<RunningProgram> servers = new ArrayList<>();
       servers.add(
           opened
               .add(start("pd", "pd --replicas=1 --advertise-host=localhost --port=" + ports[0]))
@@ -56,13 +58,13 @@ class ConfinedWritesIT {
       servers.add(
           opened.add(start("sql", sql.formatted(ports[3], ports[4], ports[5]) + pd)).awaitReady());
       assertThat(stale).doesNotExist();
-      Program.run(
-          directory,
-          Tarball.home().resolve("arrowraft"),
-          "sql",
-          "--port=" + ports[4],
-          "-e",
-          """
+      Program.of(Tarball.home().resolve("arrowraft"))
+          .in(directory)
+          .run(
+              "sql",
+              "--port=" + ports[4],
+              "-e",
+              """
           CREATE DATABASE d;
           CREATE TABLE d.t (id BIGINT PRIMARY KEY, v BIGINT);
           INSERT INTO d.t SELECT id, id % 7 FROM range(20000);
@@ -70,11 +72,12 @@ class ConfinedWritesIT {
           SELECT sum(v) FROM d.t;
           SET arrowraft_route = 'spark';
           SELECT v, count(DISTINCT id) FROM d.t GROUP BY v ORDER BY v;
-          """);
-      for (Program server : List.of(servers.get(2), servers.get(1), servers.get(0))) {
-        long jvm = server.process().children().findFirst().orElseThrow().pid();
-        Program.run(directory, "sh", "-c", "kill -SEGV " + jvm);
-        assertThat(server.failure()).contains("A fatal error has been detected");
+          """)
+          .success();
+      for (RunningProgram server : List.of(servers.get(2), servers.get(1), servers.get(0))) {
+        long jvm = server.handle().children().findFirst().orElseThrow().pid();
+        RunningProgram.signal("SEGV", jvm);
+        assertThat(server.awaitExit().failure()).contains("A fatal error has been detected");
       }
     }
 
@@ -100,10 +103,14 @@ class ConfinedWritesIT {
     return directory.resolve("cache");
   }
 
-  private Program start(String name, String arguments) throws IOException {
+  private RunningProgram start(String name, String arguments) throws IOException {
     List<String> command =
         new ArrayList<>(
-            List.of(Program.installed("strace"), "-fz", "--seccomp-bpf", "--trace=%file"));
+            List.of(
+                Prerequisites.executable("strace").toString(),
+                "-fz",
+                "--seccomp-bpf",
+                "--trace=%file"));
     command.addAll(List.of("-o", name + ".trace", Tarball.home().resolve("arrowraft").toString()));
     command.addAll(List.of(arguments.split(" ")));
     command.addAll(List.of("--data=" + data(name), "--log-format=text"));
@@ -114,7 +121,7 @@ class ConfinedWritesIT {
             cache().toString(),
             "ARROWRAFT_JAVA_OPTIONS",
             "-XX:TieredStopAtLevel=1");
-    return new Program(directory, environment, command);
+    return Program.of(command).in(directory).withEnvironment(environment).start();
   }
 
   /** Returns the paths that a server has created or opened for writing. */

@@ -2,13 +2,14 @@ package io.arrowraft.e2e.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.e2e.ConditionPoller;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A server in an {@link ImageRoot}, as a Compose service or a pod describes it. */
@@ -20,7 +21,7 @@ final class Container implements AutoCloseable {
   private final Map<String, String> environment;
   private final Map<String, Path> mounts;
   private final List<String> arguments;
-  private Program server;
+  private RunningProgram server;
 
   Container(
       ImageRoot image,
@@ -36,36 +37,40 @@ final class Container implements AutoCloseable {
   }
 
   Container start() {
-    server = exec(Stream.concat(image.entryPoint().stream(), arguments.stream()).toList());
+    server =
+        program(Stream.concat(image.entryPoint().stream(), arguments.stream()).toList()).start();
     return this;
   }
 
-  /** Starts another command with the container's environment and volumes. */
-  Program exec(List<String> command) {
-    return image.start(host, environment, mounts, command);
+  /** Runs another command with the container's environment and volumes. */
+  ProgramResult exec(List<String> command) {
+    return program(command).run();
+  }
+
+  private Program program(List<String> command) {
+    return image.program(host, environment, mounts, command);
   }
 
   /** Waits until a probe succeeds. The server must not exit meanwhile. */
   void await(List<String> probe) {
-    ConditionPoller.awaitCondition(
-        probe + " to succeed in " + host,
-        TIMEOUT,
-        () -> {
-          assertThat(server.process().isAlive()).as("%s runs: %s", host, server.output()).isTrue();
-          Program run = exec(probe);
-          if (run.exitCode() == 0) {
-            return Optional.empty();
-          }
-          // A probe starts several processes, which would slow down the server.
-          Program.run(Path.of("."), "sleep", 2);
-          return Optional.of(run.output() + server.output());
-        });
+    // A probe starts several processes, so frequent probes would slow down the server.
+    Waiting.await(probe + " to succeed in " + host, TIMEOUT)
+        .pollInterval(Duration.ofSeconds(2))
+        .failFast(
+            () -> {
+              assertThat(server.isAlive()).as("%s runs: %s", host, server.output()).isTrue();
+            })
+        .untilAsserted(
+            () -> {
+              ProgramResult result = exec(probe);
+              assertThat(result.exitCode()).as("%s%s", result.output(), server.output()).isZero();
+            });
   }
 
   /** Sends SIGTERM to process 1, which must exit with 0. Returns its output. */
   String stop() {
-    server.process().children().forEach(ProcessHandle::destroy);
-    return server.success();
+    server.handle().children().forEach(ProcessHandle::destroy);
+    return server.awaitExit().success();
   }
 
   @Override

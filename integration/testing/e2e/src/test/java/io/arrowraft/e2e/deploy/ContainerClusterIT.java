@@ -3,9 +3,10 @@ package io.arrowraft.e2e.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.arrowraft.e2e.CommandOutput;
 import io.arrowraft.e2e.NamedCertificate;
-import io.arrowraft.e2e.Program;
 import io.arrowraft.runtime.threads.OpenResources;
+import io.arrowraft.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,12 +162,13 @@ class ContainerClusterIT {
     pds.get(2).stop();
     String pd = "--pd=db-pd-0.db-pd.ns.svc:2379";
     restarted.exec(List.of("arrowraft", "ctl", "member", "delete", "db-pd-2", pd)).success();
-    Program.run(directory, "rm", "-r", "db-pd-2");
+    Program.of("rm").in(directory).run("-r", "db-pd-2").success();
     pod(existing, "StatefulSet", "db-pd", 2).start().await(ready);
 
     assertThat(restarted.exec(List.of("arrowraft", "ctl", "health", pd)).success())
         .contains("db-pd-2");
-    String store = restarted.exec(List.of("arrowraft", "ctl", "store", pd)).firstId();
+    String store =
+        CommandOutput.firstId(restarted.exec(List.of("arrowraft", "ctl", "store", pd)).success());
     assertThat(
             restarted.exec(List.of("arrowraft", "ctl", "config", "--store=" + store, pd)).success())
         .contains("7s");

@@ -2,7 +2,9 @@ package io.arrowraft.e2e.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.testkit.Prerequisites;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,22 +16,21 @@ final class DeploymentFiles {
 
   static JsonNode compose(Path passwordFile) throws IOException {
     List<String> command =
-        List.of(Program.installed("docker-compose"), "-f", "deploy/compose/compose.yaml", "config");
+        List.of(
+            Prerequisites.executable("docker-compose").toString(),
+            "-f",
+            "deploy/compose/compose.yaml",
+            "config");
     Map<String, String> environment = Map.of("ARROWRAFT_PASSWORD_FILE", passwordFile.toString());
-    return yaml(new Program(Tarball.home(), environment, command).success()).get(0);
+    return yaml(Program.of(command).in(Tarball.home()).withEnvironment(environment).run().success())
+        .get(0);
   }
 
-  /** Starts {@code helm template} for the release db in the namespace ns. */
-  static Program template(String values) throws IOException {
-    return Program.start(
-        Tarball.home(),
-        Program.installed("helm"),
-        "template",
-        "db",
-        "deploy/helm/arrowraft",
-        "--namespace=ns",
-        "--set",
-        values);
+  /** Runs {@code helm template} for the release db in the namespace ns. */
+  static ProgramResult template(String values) throws IOException {
+    return Program.installed("helm")
+        .in(Tarball.home())
+        .run("template", "db", "deploy/helm/arrowraft", "--namespace=ns", "--set", values);
   }
 
   static List<JsonNode> chart(String values) throws IOException {

@@ -3,7 +3,8 @@ package io.arrowraft.e2e.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.testkit.Prerequisites;
+import io.arrowraft.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,25 +27,23 @@ class DeploymentFilesIT {
 
   @Test
   void imageScriptsPassLint() throws IOException {
-    Program.run(
-        Tarball.home().resolve("deploy/container"),
-        Program.installed("shellcheck"),
-        "--severity=warning",
-        "arrowraft-entrypoint",
-        "arrowraft-health",
-        "prepare-image");
+    Program.installed("shellcheck")
+        .in(Tarball.home().resolve("deploy/container"))
+        .run("--severity=warning", "arrowraft-entrypoint", "arrowraft-health", "prepare-image")
+        .success();
   }
 
   @Test
   void chartPassesLint() throws IOException {
-    Program.run(
-        Tarball.home(),
-        Program.installed("helm"),
-        "lint",
-        "--strict",
-        "deploy/helm/arrowraft",
-        "--set",
-        MINIMAL + ",podMonitor.enabled=true");
+    Program.installed("helm")
+        .in(Tarball.home())
+        .run(
+            "lint",
+            "--strict",
+            "deploy/helm/arrowraft",
+            "--set",
+            MINIMAL + ",podMonitor.enabled=true")
+        .success();
   }
 
   @Test
@@ -126,22 +125,31 @@ class DeploymentFilesIT {
             .replace("/opt/arrowraft", home.toString())
             .replace("/etc/arrowraft", home + "/conf");
     Path file = Files.writeString(directory.resolve(name), unit);
-    String analyze = Program.installed("systemd-analyze");
+    String analyze = Prerequisites.executable("systemd-analyze").toString();
 
-    assertThat(Program.run(directory, analyze, "verify", file)).doesNotContain(name);
-    Program.run(directory, analyze, "security", "--offline=true", "--threshold=20", file);
+    assertThat(Program.of(analyze).in(directory).run("verify", file).success())
+        .doesNotContain(name);
+    Program.of(analyze)
+        .in(directory)
+        .run("security", "--offline=true", "--threshold=20", file)
+        .success();
     String start =
         unit.lines().filter(line -> line.startsWith("ExecStart=")).findFirst().orElseThrow();
     List<String> command = new ArrayList<>(List.of(start.replace("ExecStart=", "").split(" ")));
     command.add("--config-check");
-    assertThat(new Program(directory, Map.of("XDG_CACHE_HOME", "/dev/null"), command).success())
+    assertThat(
+            Program.of(command)
+                .in(directory)
+                .withEnvironment(Map.of("XDG_CACHE_HOME", "/dev/null"))
+                .run()
+                .success())
         .contains("is valid");
   }
 
   @Test
   void alertsFireForTheirConditions() throws IOException {
     Path dashboards = Tarball.home().resolve("dashboards");
-    String promtool = Program.installed("promtool");
+    String promtool = Prerequisites.executable("promtool").toString();
     Files.copy(
         dashboards.resolve("arrowraft-alerts.yml"), directory.resolve("arrowraft-alerts.yml"));
     Files.copy(Path.of("src/test/resources/alerts-test.yml"), directory.resolve("alerts-test.yml"));
@@ -149,13 +157,10 @@ class DeploymentFilesIT {
         Tarball.home().resolve("deploy/compose/prometheus.yml"),
         directory.resolve("prometheus.yml"));
 
-    Program.run(
-        directory,
-        promtool,
-        "check",
-        "config",
-        "prometheus.yml",
-        dashboards.resolve("prometheus.yml"));
-    Program.run(directory, promtool, "test", "rules", "alerts-test.yml");
+    Program.of(promtool)
+        .in(directory)
+        .run("check", "config", "prometheus.yml", dashboards.resolve("prometheus.yml"))
+        .success();
+    Program.of(promtool).in(directory).run("test", "rules", "alerts-test.yml").success();
   }
 }

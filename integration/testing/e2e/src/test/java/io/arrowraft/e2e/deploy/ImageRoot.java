@@ -1,7 +1,8 @@
 package io.arrowraft.e2e.deploy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.testkit.Prerequisites;
+import io.arrowraft.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,13 +71,13 @@ final class ImageRoot {
   /** Builds the image in a new directory, or skips the test if namespaces are not permitted. */
   ImageRoot(Path root) throws IOException {
     this.root = Files.createDirectory(root);
-    if (Program.start(root, "sh", "-c", "unshare --mount --pid --fork true").exitCode() != 0) {
+    if (Program.of("sh").in(root).run("-c", "unshare --mount --pid --fork true").exitCode() != 0) {
       System.out.println("NOTICE: the image is not tested, because that requires root");
       Assumptions.abort("creating namespaces is not permitted");
     }
-    Program.installed("curl");
+    Prerequisites.executable("curl");
     installation = Tarball.home();
-    Program.run(root, "sh", "-ec", CREATE, "sh", JAVA_HOME);
+    Program.of("sh").in(root).run("-ec", CREATE, "sh", JAVA_HOME).success();
     for (String line : Files.readAllLines(installation.resolve("deploy/container/Dockerfile"))) {
       follow(line);
     }
@@ -88,7 +89,7 @@ final class ImageRoot {
       String[] parts = rest.split("=", 2);
       environment.put(parts[0], parts[1].replace("${PATH}", environment.get("PATH")));
     } else if (line.startsWith("RUN [")) {
-      start("builder", Map.of(), Map.of(), words(rest)).success();
+      program("builder", Map.of(), Map.of(), words(rest)).run().success();
     } else if (line.startsWith("USER ")) {
       user = rest;
     } else if (line.startsWith("WORKDIR ")) {
@@ -122,16 +123,16 @@ final class ImageRoot {
 
   /** Gives a directory to the image's user, as a container engine does with a volume. */
   Path own(Path directory) throws IOException {
-    Program.run(Files.createDirectories(directory), "chown", "-R", user, ".");
+    Program.of("chown").in(Files.createDirectories(directory)).run("-R", user, ".").success();
     return directory;
   }
 
   /**
-   * Starts a command.
+   * Returns a command that runs inside the image.
    *
    * @param mounts the directory to mount at each path
    */
-  Program start(
+  Program program(
       String host,
       Map<String, String> variables,
       Map<String, Path> mounts,
@@ -146,6 +147,6 @@ final class ImageRoot {
       each.forEach((name, value) -> command.add(name + "=" + value));
     }
     command.addAll(arguments);
-    return new Program(root, Map.of(), command);
+    return Program.of(command).in(root).withInput("");
   }
 }

@@ -1,7 +1,7 @@
 package io.arrowraft.e2e.deploy;
 
-import io.arrowraft.e2e.LocalCluster;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +16,12 @@ final class Tarball {
   static synchronized Path home() throws IOException {
     if (home == null) {
       Path directory = Path.of("target/tarball").toAbsolutePath();
-      Program.run(Path.of("."), "rm", "-rf", directory);
+      Program.of("rm").run("-rf", directory).success();
       Files.createDirectories(directory);
-      String output = Program.run(directory, LocalCluster.launcher(), "dist", directory);
+      String output =
+          Program.of(SourceTree.launcher()).in(directory).run("dist", directory).success();
       String tarball = output.lines().reduce((first, last) -> last).orElseThrow();
-      Program.run(directory, "tar", "-xzf", tarball);
+      Program.of("tar").in(directory).run("-xzf", tarball).success();
       Files.delete(Path.of(tarball));
       home = Path.of(tarball.replaceFirst("\\.tar\\.gz$", ""));
     }

@@ -3,7 +3,7 @@ package io.arrowraft.e2e.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.e2e.load.FaultLoad;
-import io.arrowraft.sql.testing.DelayProxy;
+import io.arrowraft.testkit.DelayProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.load.FaultLoad;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +66,7 @@ class DiskFaultLongIT {
         "failing-sync",
         (store, disk, load) -> {
           disk.exhaust();
-          ConditionPoller.awaitCondition("the store to exit", TIMEOUT, () -> running(store));
+          awaitCondition("the store to exit", TIMEOUT, () -> running(store));
           assertThat(store.output()).contains("disk");
           FaultSession.awaitProgress(load, "writes without the store", TIMEOUT);
         });

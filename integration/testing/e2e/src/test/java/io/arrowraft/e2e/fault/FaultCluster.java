@@ -3,9 +3,10 @@ package io.arrowraft.e2e.fault;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.LostResponsePolicy;
-import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class FaultCluster implements AutoCloseable {
     this.data = data;
     this.network = options.network();
     this.options = options;
-    this.ports = LocalCluster.freePorts(options.pdMembers() + 2 * options.storesMax());
+    this.ports = FreePorts.consecutive(options.pdMembers() + 2 * options.storesMax());
     for (int member = 1; member <= options.pdMembers(); member++) {
       pds.add(newPd(member, false));
     }
@@ -103,7 +104,7 @@ final class FaultCluster implements AutoCloseable {
 
   /** Starts the placement drivers and {@code stores} stores, and waits until they are ready. */
   static FaultCluster start(Path data, int stores, Options options) throws IOException {
-    return start(LocalCluster.launcher(), data, stores, options);
+    return start(SourceTree.launcher(), data, stores, options);
   }
 
   /** Starts a cluster with the launcher of another release. */
@@ -354,7 +355,7 @@ final class FaultCluster implements AutoCloseable {
 
   /** Runs {@code arrowraft ctl}, which must succeed. */
   void ctl(String... arguments) {
-    List<String> command = new ArrayList<>(List.of(LocalCluster.launcher().toString(), "ctl"));
+    List<String> command = new ArrayList<>(List.of(SourceTree.launcher().toString(), "ctl"));
     command.addAll(List.of(arguments));
     command.add("--pd=" + pdAddress());
     HostCommands.run(command.toArray(String[]::new));

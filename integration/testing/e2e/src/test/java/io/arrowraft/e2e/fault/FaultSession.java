@@ -1,12 +1,12 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.LostResponsePolicy;
 import io.arrowraft.client.options.Timeouts;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.e2e.load.StoreInspector;
 import io.arrowraft.keys.Bytes;
@@ -100,7 +100,7 @@ final class FaultSession implements AutoCloseable {
   }
 
   void awaitReplicas() {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "a replica of each region on each of three stores",
         RECOVERY_TIMEOUT,
         () -> inspector.regionWithoutReplicas(replicas));
@@ -122,7 +122,7 @@ final class FaultSession implements AutoCloseable {
                     "{\"leader-schedule-limit\":0,\"hot-region-schedule-limit\":0}"))
             .build();
     // Retry: on a CPU-starved machine, even a single member can briefly lose its leadership.
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "leader balancing to be disabled",
         RECOVERY_TIMEOUT,
         () -> Optional.of(send(configRequest)).filter(response -> !response.contains("updated")));
@@ -132,7 +132,7 @@ final class FaultSession implements AutoCloseable {
   ServerNode leadingPd() {
     URI uri = URI.create("http://" + cluster.pd().address() + "/pd/api/v1/leader");
     List<ServerNode> leader = new ArrayList<>();
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "a leader of the placement driver",
         RECOVERY_TIMEOUT,
         () -> {
@@ -202,8 +202,7 @@ final class FaultSession implements AutoCloseable {
     System.out.printf("%s: %s%n", name, load.describe());
     assertThat(load.verify()).isEmpty();
     if (complete.getAsBoolean()) {
-      ConditionPoller.awaitCondition(
-          "equal replicas after " + name, RECOVERY_TIMEOUT, this::difference);
+      awaitCondition("equal replicas after " + name, RECOVERY_TIMEOUT, this::difference);
     }
   }
 
@@ -222,7 +221,7 @@ final class FaultSession implements AutoCloseable {
   /** Waits until every worker has had several more writes acknowledged. */
   static void awaitProgress(FaultLoad load, String what, Duration timeout) {
     Map<String, Integer> before = load.acknowledged();
-    ConditionPoller.awaitCondition(what, timeout, () -> load.stuckSince(before));
+    awaitCondition(what, timeout, () -> load.stuckSince(before));
   }
 
   /** Runs an action every 100 ms for the given time. */

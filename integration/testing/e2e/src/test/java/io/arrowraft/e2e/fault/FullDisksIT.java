@@ -1,13 +1,14 @@
 package io.arrowraft.e2e.fault;
 
-import static io.arrowraft.e2e.ConditionPoller.awaitCondition;
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.arrowraft.client.Arrowraft;
 import io.arrowraft.client.Database;
 import io.arrowraft.e2e.LocalCluster;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.SourceTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -169,10 +170,10 @@ class FullDisksIT {
   }
 
   private void command(LocalCluster cluster, String... arguments) {
-    List<Object> command = new ArrayList<>(List.of(LocalCluster.launcher()));
+    List<Object> command = new ArrayList<>(List.of(SourceTree.launcher()));
     command.addAll(List.of(arguments));
     command.add("--pd=" + cluster.pdAddress());
-    Program.run(directory, command.toArray());
+    Program.of(command.toArray()).in(directory).run().success();
   }
 
   private static Connection connect(LocalCluster cluster, String user, String password)

@@ -1,14 +1,12 @@
 package io.arrowraft.e2e.fault;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Runs operating system commands. */
 final class HostCommands {
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** Thrown if a command is missing or not permitted on this machine. */
   static final class DeniedException extends RuntimeException {
@@ -28,27 +26,20 @@ final class HostCommands {
    * @throws DeniedException with the output if the command is missing or fails
    */
   static String run(String... command) {
-    String line = String.join(" ", command);
+    Program program = Program.of(List.of(command));
+    ProgramResult result;
     try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        process.destroyForcibly();
-        throw new DeniedException("'" + line + "' timed out", null);
-      }
-      if (process.exitValue() != 0) {
-        throw new DeniedException(
-            "'%s' exited with code %d: %s".formatted(line, process.exitValue(), output.trim()),
-            null);
-      }
-      return output;
-    } catch (IOException absent) {
-      throw new DeniedException("'" + line + "' cannot be run: " + absent.getMessage(), absent);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(interrupted);
+      result = program.run();
+    } catch (UncheckedIOException absent) {
+      throw new DeniedException("'" + program + "' cannot be run: " + absent.getMessage(), absent);
     }
+    if (result.exitCode() != 0) {
+      throw new DeniedException(
+          "'%s' exited with code %d: %s"
+              .formatted(program, result.exitCode(), result.output().trim()),
+          null);
+    }
+    return result.output();
   }
 
   /**

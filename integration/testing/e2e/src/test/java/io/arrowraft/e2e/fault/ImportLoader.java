@@ -1,5 +1,7 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.await;
+
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
@@ -10,6 +12,7 @@ import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
@@ -72,17 +75,9 @@ final class ImportLoader {
    * the client's connect timeout.
    */
   private static AsyncClient connect(String pdAddress) {
-    long end = System.nanoTime() + CONNECT_TIMEOUT.toNanos();
-    while (true) {
-      try {
-        return AsyncClient.connect(ClientOptions.of(pdAddress));
-      } catch (RoutingException unreached) {
-        if (System.nanoTime() > end) {
-          throw unreached;
-        }
-        System.out.println("retrying the connection: " + unreached.getMessage());
-      }
-    }
+    return await("a connection", CONNECT_TIMEOUT)
+        .ignoreExceptionsInstanceOf(RoutingException.class)
+        .until(() -> AsyncClient.connect(ClientOptions.of(pdAddress)), Objects::nonNull);
   }
 
   static TableDefinition definition() {

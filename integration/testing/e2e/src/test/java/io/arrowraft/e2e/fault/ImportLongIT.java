@@ -1,10 +1,10 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.Row;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.txn.SnapshotReader;
@@ -66,8 +66,7 @@ class ImportLongIT {
             from -> table.scan(snapshot, RowQuery.byIndex(index.name()).continuedAt(from), PAGE));
         assertThat(pairs(client, snapshot, table, index)).isEqualTo(ImportLoader.ROWS);
       }
-      ConditionPoller.awaitCondition(
-          "equal replicas", TIMEOUT, session.inspector()::differingReplicas);
+      awaitCondition("equal replicas", TIMEOUT, session.inspector()::differingReplicas);
     }
   }
 

@@ -1,13 +1,13 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.e2e.ConditionPoller;
-import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.proto.metapb.PeerRole;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class LostWalIT {
       // The procedure that the error describes restores three voters.
       cluster.addStore();
       HostCommands.run(
-          LocalCluster.launcher().toString(),
+          SourceTree.launcher().toString(),
           "store",
           "drain",
           Long.toString(cleanedId),
@@ -84,7 +84,7 @@ class LostWalIT {
 
   private static void assertFailsToStart(ServerNode node, String who, String remedy) {
     assertThat(node.start().awaitExit()).isEqualTo(EXIT_DATA_LOST);
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         node.name() + " to report the problem and the remedy",
         TIMEOUT,
         () ->
@@ -95,7 +95,7 @@ class LostWalIT {
   }
 
   private static void awaitVoters(AsyncClient client, long withoutStore) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "the region to have three voters",
         TIMEOUT,
         () -> {

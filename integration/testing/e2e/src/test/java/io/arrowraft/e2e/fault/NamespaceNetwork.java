@@ -1,5 +1,7 @@
 package io.arrowraft.e2e.fault;
 
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +34,7 @@ final class NamespaceNetwork implements AutoCloseable {
   private final int nodes;
   private final List<Cut> cuts = new ArrayList<>();
 
-  private Process delayLine;
+  private RunningProgram delayLine;
 
   private NamespaceNetwork(int nodes) {
     this.nodes = nodes;
@@ -120,10 +122,7 @@ final class NamespaceNetwork implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of("python3", script.toString()));
     command.add(Long.toString(oneWay.toMillis()));
     IntStream.range(0, nodes).forEach(node -> command.add(tunnel(node) + "=" + address(node)));
-    delayLine = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    if (!"ready".equals(delayLine.inputReader().readLine())) {
-      throw new IOException(script + " could not create its TUN devices");
-    }
+    delayLine = Program.of(command).start().awaitReady();
     for (int node = 0; node < nodes; node++) {
       HostCommands.run("ip", "link", "set", tunnel(node), "netns", space(node));
       ip(node, "link set " + tunnel(node) + " mtu 32000 up");
@@ -180,7 +179,7 @@ final class NamespaceNetwork implements AutoCloseable {
   @Override
   public void close() {
     if (delayLine != null) {
-      delayLine.destroy();
+      delayLine.terminate();
     }
     for (int node = 0; node < nodes; node++) {
       if (spaces().contains(space(node))) {

@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.e2e.load.TimestampLoad;
 import io.arrowraft.keys.Bytes;
@@ -99,8 +99,7 @@ class PdLongIT {
             long struck = System.nanoTime();
             fault.apply(leader);
             try {
-              ConditionPoller.awaitCondition(
-                  "timestamps from the new leader", TIMEOUT, timestamps::stuck);
+              awaitCondition("timestamps from the new leader", TIMEOUT, timestamps::stuck);
               Duration silent = Duration.ofNanos(System.nanoTime() - struck);
               Duration routed = awaitRouting(regions);
               FaultSession.awaitProgress(load, "writes under the new leader", TIMEOUT);
@@ -125,8 +124,7 @@ class PdLongIT {
   private Duration awaitRouting(List<Long> regions) {
     long begin = System.nanoTime();
     try (AsyncClient newClient = session.cluster().connect()) {
-      ConditionPoller.awaitCondition(
-          "complete routing", TIMEOUT, () -> unrouted(newClient, regions));
+      awaitCondition("complete routing", TIMEOUT, () -> unrouted(newClient, regions));
     }
     return Duration.ofNanos(System.nanoTime() - begin);
   }

@@ -1,13 +1,13 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.e2e.ConditionPoller;
-import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.keys.Timestamp;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ class PdRecoveryLongIT {
             List<ServerNode> returning = members.subList(1, 3);
             returning.forEach(ServerNode::start);
             for (ServerNode member : returning) {
-              ConditionPoller.awaitCondition(
+              awaitCondition(
                   member.name() + " to retire",
                   TIMEOUT,
                   () -> Optional.of(logs(member)).filter(log -> !log.contains("has been removed")));
@@ -133,7 +133,7 @@ class PdRecoveryLongIT {
   /** Repeats a command until it succeeds, and returns its output. */
   private static String recover(String... arguments) {
     StringBuilder output = new StringBuilder();
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         String.join(" ", arguments),
         TIMEOUT,
         () -> {
@@ -150,7 +150,7 @@ class PdRecoveryLongIT {
 
   private static String run(String... arguments) {
     return HostCommands.run(
-        Stream.concat(Stream.of(LocalCluster.launcher().toString()), Stream.of(arguments))
+        Stream.concat(Stream.of(SourceTree.launcher().toString()), Stream.of(arguments))
             .toArray(String[]::new));
   }
 

@@ -1,14 +1,18 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.e2e.ConditionPoller;
-import io.arrowraft.e2e.LocalCluster;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.e2e.CommandOutput;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.e2e.load.SqlBank;
 import io.arrowraft.e2e.load.SqlWorkers;
 import io.arrowraft.runtime.rpc.ProtocolVersion;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.SourceTree;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,10 +44,10 @@ class ReleaseUpgradeIT {
   @Timeout(value = 45, unit = TimeUnit.MINUTES)
   void rollingUpgradeUnderLoadLosesNothing() throws Exception {
     Path old = earlierLauncher();
-    int[] ports = LocalCluster.freePorts(3);
+    int[] ports = FreePorts.consecutive(3);
     FaultCluster.Options options = FaultCluster.Options.of(Optional.empty(), 3).withPdMembers(3);
     try (FaultSession session = FaultSession.of(FaultCluster.start(old, data, 3, options));
-        Program oldSql = sqlServer(old, session, ports);
+        RunningProgram oldSql = sqlServer(old, session, ports);
         SqlWorkers workers = SqlWorkers.onLoopback(readyPort(oldSql, ports))) {
       SqlBank bank = new SqlBank(workers).start(3);
       session.runWithFault(
@@ -51,7 +55,7 @@ class ReleaseUpgradeIT {
           load -> {
             for (ServerNode node : inUpgradeOrder(session)) {
               assertThat(node.terminate()).as("exit code of %s", node.name()).isZero();
-              node.replaceLauncher(old, LocalCluster.launcher());
+              node.replaceLauncher(old, SourceTree.launcher());
               node.start().awaitReady();
               awaitProbe(node, session.cluster().pds().contains(node) ? "/health" : "/ready");
               FaultSession.awaitProgress(load, "writes after upgrading " + node.name(), TIMEOUT);
@@ -65,9 +69,8 @@ class ReleaseUpgradeIT {
             leader.start().awaitReady();
             workers.awaitCommits(COMMITS_PER_STEP);
 
-            oldSql.process().destroy();
-            oldSql.success();
-            try (Program newSql = sqlServer(LocalCluster.launcher(), session, ports)) {
+            oldSql.terminate().success();
+            try (RunningProgram newSql = sqlServer(SourceTree.launcher(), session, ports)) {
               newSql.awaitReady();
               workers.awaitCommits(COMMITS_PER_STEP);
               // This ends the transfers, so that the session can compare the replicas.
@@ -76,10 +79,18 @@ class ReleaseUpgradeIT {
           });
 
       String pd = "--pd=" + session.cluster().pdAddress();
-      Program.run(data, LocalCluster.launcher(), "check", "table", "bank.accounts", pd);
-      Program.run(data, old, "ctl", "health", pd);
-      String region = Program.start(data, LocalCluster.launcher(), "ctl", "region", pd).firstId();
-      Program.run(data, LocalCluster.launcher(), "ctl", "region", "check-consistency", region, pd);
+      Program.of(SourceTree.launcher())
+          .in(data)
+          .run("check", "table", "bank.accounts", pd)
+          .success();
+      Program.of(old).in(data).run("ctl", "health", pd).success();
+      String region =
+          CommandOutput.firstId(
+              Program.of(SourceTree.launcher()).in(data).run("ctl", "region", pd).success());
+      Program.of(SourceTree.launcher())
+          .in(data)
+          .run("ctl", "region", "check-consistency", region, pd)
+          .success();
     }
   }
 
@@ -93,36 +104,34 @@ class ReleaseUpgradeIT {
     return nodes;
   }
 
-  private Program sqlServer(Path launcher, FaultSession session, int[] ports) {
-    return new Program(
-        data,
-        Map.of("ARROWRAFT_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"),
-        List.of(
+  private RunningProgram sqlServer(Path launcher, FaultSession session, int[] ports) {
+    return Program.of(
             launcher.toString(),
             "sql-server",
             "--pd=" + session.cluster().pdAddress(),
             "--port=" + ports[0],
             "--flight-port=" + ports[1],
-            "--status-port=" + ports[2]));
+            "--status-port=" + ports[2])
+        .in(data)
+        .withEnvironment(
+            Map.of("ARROWRAFT_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"))
+        .start();
   }
 
-  private static int readyPort(Program server, int[] ports) {
+  private static int readyPort(RunningProgram server, int[] ports) {
     server.awaitReady();
     return ports[0];
   }
 
   private void awaitProbe(ServerNode node, String path) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         node.name() + path,
         TIMEOUT,
         () -> {
-          Program curl =
-              Program.start(
-                  data,
-                  Program.installed("curl"),
-                  "-s",
-                  "--fail-with-body",
-                  node.statusAddress() + path);
+          ProgramResult curl =
+              Program.installed("curl")
+                  .in(data)
+                  .run("-s", "--fail-with-body", node.statusAddress() + path);
           return curl.exitCode() == 0 ? Optional.empty() : Optional.of(curl.output());
         });
   }
@@ -130,12 +139,12 @@ class ReleaseUpgradeIT {
   private void awaitRaisedVersion(FaultSession session) {
     List<Object> grep = new ArrayList<>(List.of("grep", "-rh", "Raising the cluster version"));
     session.cluster().pds().forEach(member -> grep.add(member.log()));
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "cluster version " + ProtocolVersion.CURRENT,
         TIMEOUT,
         () -> {
-          Program search = Program.start(data, grep.toArray());
-          search.exitCode();
+          ProgramResult search = Program.of(grep.toArray()).in(data).run();
+
           return Optional.of(search.output())
               .filter(lines -> !lines.contains(ProtocolVersion.CURRENT.toString()));
         });

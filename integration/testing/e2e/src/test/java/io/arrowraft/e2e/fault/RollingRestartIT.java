@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.load.NoRetryWorkload;
 import io.arrowraft.e2e.load.StoreInspector;
 import java.nio.file.Path;
@@ -70,13 +70,13 @@ class RollingRestartIT {
     StoreInspector inspector = session.inspector();
     List<String> addresses = session.cluster().stores().stream().map(ServerNode::address).toList();
     Map<Long, Long> goal = inspector.newestApplied(addresses);
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         store.name() + " to catch up", TIMEOUT, () -> inspector.lagOf(store.address(), goal));
   }
 
   private static void awaitOperations(NoRetryWorkload load) {
     int goal = load.latencies().count() + OPERATIONS_AROUND;
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         OPERATIONS_AROUND + " operations",
         TIMEOUT,
         () ->

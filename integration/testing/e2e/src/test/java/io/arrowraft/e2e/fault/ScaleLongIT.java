@@ -1,25 +1,25 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.client.options.LostResponsePolicy;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.NoRetryWorkload;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdRegion;
 import io.arrowraft.proto.metapb.Peer;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.SourceTree;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +44,7 @@ class ScaleLongIT {
 
   @Test
   void addingAndDrainingStoresCausesNoClientErrors() throws Exception {
-    int[] ports = LocalCluster.freePorts(STORES + 4);
+    int[] ports = FreePorts.consecutive(STORES + 4);
     try (LocalCluster cluster =
             LocalCluster.start(
                 data, STORES, ports[0], ports[1], "--labels=zone=a", "--labels=zone=b");
@@ -58,8 +58,7 @@ class ScaleLongIT {
         load.start();
         command("add", "--data=" + data, "--labels=zone=c");
         command("add", "--data=" + data, "--labels=zone=d");
-        ConditionPoller.awaitCondition(
-            "replicas on all five stores", TIMEOUT, () -> emptiest(client));
+        awaitCondition("replicas on all five stores", TIMEOUT, () -> emptiest(client));
         System.out.println("replicas by store: " + replicas(client));
         long drained =
             client.await(client.placement().stores()).stream()
@@ -98,15 +97,12 @@ class ScaleLongIT {
   }
 
   /** Runs {@code ./arrowraft store ...} and waits for it to exit. */
-  private static String command(String... arguments) throws IOException, InterruptedException {
-    String[] command = new String[arguments.length + 2];
-    command[0] = LocalCluster.launcher().toString();
-    command[1] = "store";
-    System.arraycopy(arguments, 0, command, 2, arguments.length);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as(output).isTrue();
-    assertThat(process.exitValue()).as(output).isZero();
+  private static String command(String... arguments) {
+    String output =
+        Program.of(SourceTree.launcher(), "store")
+            .withArguments(List.of(arguments))
+            .run()
+            .success();
     System.out.println(output);
     return output;
   }

@@ -1,16 +1,14 @@
 package io.arrowraft.e2e.fault;
 
-import io.arrowraft.e2e.ConditionPoller;
-import java.io.BufferedReader;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 
 /** A server process, started by the launcher, that can be killed, paused and restarted. */
 final class ServerNode {
@@ -23,9 +21,7 @@ final class ServerNode {
   private List<String> command;
   private final String jvmOptions;
   private final Path log;
-  private final List<String> output = new ArrayList<>();
-  private Process process;
-  private boolean ready;
+  private RunningProgram process;
 
   /**
    * Creates a node without starting it.
@@ -76,51 +72,32 @@ final class ServerNode {
     if (process != null && process.isAlive()) {
       throw new IllegalStateException(name + " is already running");
     }
-    ready = false;
-    output.clear();
+
     try {
       Files.createDirectories(log);
-      ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-      builder
-          .environment()
-          .put(
-              "ARROWRAFT_JAVA_OPTIONS",
-              jvmOptions
-                  + " "
-                  + System.getenv().getOrDefault("ARROWRAFT_SERVER_JAVA_OPTIONS", "")
-                  + " -XX:+UseSerialGC -Dlog4j2.configurationFile=log4j2-process.xml"
-                  + " -Darrowraft.log.dir="
-                  + log);
-      process = builder.start();
+
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
-    Process started = process;
-    Thread reader = new Thread(() -> read(started), name + "-output");
-    reader.setDaemon(true);
-    reader.start();
+    String options =
+        String.join(
+            " ",
+            jvmOptions,
+            System.getenv().getOrDefault("ARROWRAFT_SERVER_JAVA_OPTIONS", ""),
+            "-XX:+UseSerialGC",
+            "-Dlog4j2.configurationFile=log4j2-process.xml",
+            "-Darrowraft.log.dir=" + log);
+    process =
+        Program.of(command)
+            .withEnvironment(Map.of("ARROWRAFT_JAVA_OPTIONS", options))
+            .withTimeout(END_TIMEOUT)
+            .start();
     return this;
   }
 
   ServerNode awaitReady() {
-    ConditionPoller.awaitCondition(
-        name + " to become ready",
-        START_TIMEOUT,
-        () -> {
-          if (isReady()) {
-            return Optional.empty();
-          }
-          if (!isAlive()) {
-            throw new IllegalStateException(
-                "%s did not start: %s (log: %s)".formatted(name, output(), log));
-          }
-          return Optional.of("output: " + output());
-        });
+    current().awaitLine("ready"::equals, START_TIMEOUT);
     return this;
-  }
-
-  private synchronized boolean isReady() {
-    return ready;
   }
 
   synchronized boolean isAlive() {
@@ -128,72 +105,39 @@ final class ServerNode {
   }
 
   synchronized String output() {
-    return String.join("\n", output);
+    return process == null ? "" : String.join("\n", process.lines());
   }
 
   synchronized long pid() {
-    return process.pid();
+    return process.handle().pid();
   }
 
   /** Sends SIGKILL and waits for the process to exit. */
   void kill() {
-    current().destroyForcibly();
-    awaitExit();
+    current().kill();
   }
 
   /** Sends SIGTERM, waits for the process to exit and returns its exit code. */
   int terminate() {
-    current().toHandle().destroy();
-    return awaitExit();
+    return current().terminate().exitCode();
   }
 
   /** Suspends the process with SIGSTOP, which it cannot detect. */
   void pause() {
-    signal("STOP");
+    current().signal("STOP");
   }
 
   /** Resumes the process with SIGCONT. */
   void resume() {
-    signal("CONT");
+    current().signal("CONT");
   }
 
   /** Waits for the process to exit and returns its exit code. */
   int awaitExit() {
-    Process ending = current();
-    try {
-      if (!ending.waitFor(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException(name + " did not exit; its log is in " + log);
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(interrupted);
-    }
-    return ending.exitValue();
+    return current().awaitExit().exitCode();
   }
 
-  private synchronized Process current() {
+  private synchronized RunningProgram current() {
     return process;
-  }
-
-  private void signal(String which) {
-    HostCommands.run("sh", "-c", "kill -" + which + " " + pid());
-  }
-
-  private void read(Process started) {
-    try (BufferedReader lines = started.inputReader()) {
-      String line;
-      while ((line = lines.readLine()) != null) {
-        onLine(started, line);
-      }
-    } catch (IOException closed) {
-      onLine(started, "failed to read the output: " + closed.getMessage());
-    }
-  }
-
-  private synchronized void onLine(Process from, String line) {
-    if (from == process) {
-      ready |= line.equals("ready");
-      output.add(line);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
@@ -7,7 +8,6 @@ import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.OutcomeUnknownException;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.region.KeySpace;
@@ -135,7 +135,7 @@ class StreamedBankLongIT extends JavaDataFrameSuiteBase {
       closed.countDown();
       transferTask.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       Map<Object, Object> last = balances(rows(accounts, client.await(client.snapshot())));
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "the last transfer in the copy",
           TIMEOUT,
           () -> {
@@ -153,7 +153,7 @@ class StreamedBankLongIT extends JavaDataFrameSuiteBase {
   }
 
   private void openBank() {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "three voters",
         TIMEOUT,
         () ->
@@ -250,7 +250,7 @@ class StreamedBankLongIT extends JavaDataFrameSuiteBase {
         regions().stream().filter(region -> region.leader().isPresent()).toList();
     HttpClient http = HttpClient.newHttpClient();
     URI operators = URI.create("http://" + cluster.pdAddress() + "/pd/api/v1/operators");
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "another leader",
         TIMEOUT,
         () -> {
@@ -284,7 +284,7 @@ class StreamedBankLongIT extends JavaDataFrameSuiteBase {
    */
   private void catchUp(Future<?> transferTask) throws Exception {
     long now = client.await(client.timestamp()).value();
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "the copy to catch up",
         TIMEOUT,
         () ->

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,11 +10,10 @@ import io.arrowraft.client.Database;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.options.ClientOptions;
-import io.arrowraft.e2e.ConditionPoller;
-import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.e2e.load.FaultLoad;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ class UnsafeRecoveryLongIT {
             wipe(data.resolve("store-2"));
             wipe(data.resolve("store-3"));
 
-            ConditionPoller.awaitCondition(
+            awaitCondition(
                 "the dry run to be accepted", TIMEOUT, () -> dryRunProblem(cluster, failed));
             assertThatThrownBy(() -> recover(cluster, failed, "--timeout=60"))
                 .hasMessageContainingAll("the catalog", "all tables", "Nothing was changed");
@@ -108,7 +108,7 @@ class UnsafeRecoveryLongIT {
 
   private String backUp(FaultCluster cluster) {
     return HostCommands.run(
-        LocalCluster.launcher().toString(),
+        SourceTree.launcher().toString(),
         "backup",
         data.resolve("backups").toString(),
         "--table=bank.branches",
@@ -135,7 +135,7 @@ class UnsafeRecoveryLongIT {
 
   private static String recover(FaultCluster cluster, String failed, String option) {
     return HostCommands.run(
-        LocalCluster.launcher().toString(),
+        SourceTree.launcher().toString(),
         "recover",
         "stores",
         "--failed=" + failed,

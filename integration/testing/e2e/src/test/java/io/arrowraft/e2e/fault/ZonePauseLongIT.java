@@ -1,11 +1,11 @@
 package io.arrowraft.e2e.fault;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.record.MetaKeys;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.pd.client.PdRegion;
@@ -148,7 +148,7 @@ class ZonePauseLongIT {
     FaultSession.repeatFor(period, () -> {});
     for (Probe probe : probes) {
       long before = probe.commits.get();
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "a commit on " + probe.name,
           TIMEOUT,
           () ->
@@ -180,7 +180,7 @@ class ZonePauseLongIT {
   }
 
   private void placeLeaders(int pdLeader) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "the leaders to move",
         TIMEOUT,
         () -> {

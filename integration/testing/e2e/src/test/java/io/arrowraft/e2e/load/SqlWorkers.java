@@ -1,6 +1,7 @@
 package io.arrowraft.e2e.load;
 
-import io.arrowraft.e2e.ConditionPoller;
+import static io.arrowraft.testkit.Waiting.awaitCondition;
+
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -148,7 +149,7 @@ public final class SqlWorkers implements AutoCloseable {
     for (int server = 0; server < servers.size(); server++) {
       Queue<Long> times = commits.get(server);
       int wanted = times.size() + count;
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "commits through " + servers.get(server),
           PROGRESS_TIMEOUT,
           () -> {

@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.options.ClientOptions;
-import io.arrowraft.e2e.LocalCluster;
+import io.arrowraft.e2e.CommandOutput;
 import io.arrowraft.e2e.NamedCertificate;
-import io.arrowraft.e2e.Program;
 import io.arrowraft.runtime.rpc.AddressMapping;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.runtime.threads.OpenResources;
-import io.arrowraft.sql.testing.DelayProxy;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.DelayProxy;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,18 +58,20 @@ class ClusterBehindNatIT {
   void startCluster(@TempDir Path temporary) throws IOException {
     directory = temporary;
     tls = NamedCertificate.create(directory.resolve("tls"), "pd.invalid", "store.invalid");
-    ports = LocalCluster.freePorts(6);
+    ports = FreePorts.consecutive(6);
     pd = "pd.invalid:" + ports[0];
     Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost pd.invalid store.invalid\n");
     String inside = "-Djdk.net.hosts.file=hosts -XX:TieredStopAtLevel=1";
     opened
         .add(
-            start(
-                inside, "pd --data=pd --replicas=1 --advertise-host=pd.invalid --port=" + ports[0]))
+            arrowraft(
+                    inside,
+                    "pd --data=pd --replicas=1 --advertise-host=pd.invalid --port=" + ports[0])
+                .start())
         .awaitReady();
     String store =
         "store run --data=store --advertise-host=store.invalid --set=memory-usage-limit=1GiB --pd=%s --address=127.0.0.1:%d --status-address=127.0.0.1:%d";
-    opened.add(start(inside, store.formatted(pd, ports[1], ports[2]))).awaitReady();
+    opened.add(arrowraft(inside, store.formatted(pd, ports[1], ports[2])).start()).awaitReady();
 
     List<String> entries = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -94,15 +99,16 @@ class ClusterBehindNatIT {
   void commandsReachThePlacementDriverAndBothPortsOfAStore() {
     String options = " --pd=" + pd + " --address-mapping=" + mapping;
 
-    assertThat(start("", "ctl config set log.level info --store all" + options).success())
+    assertThat(arrowraft("", "ctl config set log.level info --store all" + options).run().success())
         .contains("log.level");
-    String region = start("", "ctl region" + options).firstId();
-    start("", "ctl region check-consistency " + region + options).success();
+    String region = CommandOutput.firstId(arrowraft("", "ctl region" + options).run().success());
+    arrowraft("", "ctl region check-consistency " + region + options).run().success();
     assertThat(
-            start(
+            arrowraft(
                     "",
                     "ctl store --pd=other.invalid:1 --address-mapping=other.invalid:1=127.0.0.1:"
                         + ports[0])
+                .run()
                 .failure())
         .contains("matching other.invalid");
   }
@@ -111,21 +117,18 @@ class ClusterBehindNatIT {
   void sqlServerReadsTables() {
     String server =
         "sql-server --pd=%s --address-mapping=%s --port=%d --flight-port=%d --status-port=%d";
-    try (Program sql =
-        start(
-            "-XX:TieredStopAtLevel=1",
-            server.formatted(pd, mapping, ports[3], ports[4], ports[5]))) {
+    try (RunningProgram sql =
+        arrowraft(
+                "-XX:TieredStopAtLevel=1",
+                server.formatted(pd, mapping, ports[3], ports[4], ports[5]))
+            .start()) {
       sql.awaitReady();
 
       assertThat(
-              Program.run(
-                      directory,
-                      LocalCluster.launcher(),
-                      "sql",
-                      "--format=csv",
-                      "--port=" + ports[4],
-                      "-e",
-                      QUERY.formatted(""))
+              Program.of(SourceTree.launcher())
+                  .in(directory)
+                  .run("sql", "--format=csv", "--port=" + ports[4], "-e", QUERY.formatted(""))
+                  .success()
                   .lines())
           .containsSubsequence("2", "3");
     }
@@ -164,10 +167,12 @@ class ClusterBehindNatIT {
             SecurityOptions.of(tls.ca().toString(), tls.cert().toString(), tls.key().toString()));
   }
 
-  private Program start(String javaOptions, String arguments) {
-    List<String> command = new ArrayList<>(List.of(LocalCluster.launcher().toString()));
+  private Program arrowraft(String javaOptions, String arguments) {
+    List<String> command = new ArrayList<>(List.of(SourceTree.launcher().toString()));
     command.addAll(List.of(arguments.split(" ")));
     command.addAll(tls.options());
-    return new Program(directory, Map.of("ARROWRAFT_JAVA_OPTIONS", javaOptions), command);
+    return Program.of(command)
+        .in(directory)
+        .withEnvironment(Map.of("ARROWRAFT_JAVA_OPTIONS", javaOptions));
   }
 }

@@ -1,14 +1,10 @@
 package io.arrowraft.e2e.spark;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.spark.sql.SparkSession;
 
 /**
@@ -26,32 +22,16 @@ final class DriverProcess {
    * @param home used as Spark's home and as the application's working directory
    */
   static void run(Path home, Class<?> program, int exitCode, String... arguments)
-      throws IOException, InterruptedException {
+      throws IOException {
     Path all = Files.createDirectories(home.resolve("jars")).resolve("all.jar");
     SubmittedApplication.writeClassPathJar(SparkClassPath.elements().toList(), all);
     Path javaHome = Path.of(System.getProperty("java.home"));
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of(javaHome.resolve("bin/java").toString(), "-Xmx768m"));
-    command.addAll(SubmittedApplication.SHORT_LIVED);
-    command.addAll(SparkClassPath.jvmOptions());
-    command.addAll(List.of("-cp", all.toString(), program.getName()));
-    command.addAll(List.of(arguments));
-    Path output = home.resolve("driver.txt");
-    Process driver =
-        SubmittedApplication.withSparkEnvironment(command, home, javaHome)
-            .directory(home.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(driver.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-          .as("the driver exits in time: %s", Files.readString(output))
-          .isTrue();
-      assertThat(driver.exitValue()).as("%s", Files.readString(output)).isEqualTo(exitCode);
-    } finally {
-      driver.descendants().forEach(ProcessHandle::destroyForcibly);
-      driver.destroyForcibly();
-    }
+    SubmittedApplication.driverJvm(home, javaHome)
+        .withArguments("-Xmx768m", "-cp", all, program.getName())
+        .withArguments(List.of(arguments))
+        .withTimeout(TIMEOUT)
+        .run()
+        .exitedWith(exitCode);
   }
 
   /** Returns a session builder for the application, with the cluster as catalog {@code c}. */

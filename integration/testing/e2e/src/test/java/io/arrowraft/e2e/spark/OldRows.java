@@ -1,10 +1,10 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.rows.TableHandle;
@@ -63,7 +63,7 @@ final class OldRows {
 
   /** Waits until garbage collection has passed a timestamp. */
   static void awaitCollected(AsyncClient client, Timestamp timestamp) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "garbage collection",
         TIMEOUT,
         () ->

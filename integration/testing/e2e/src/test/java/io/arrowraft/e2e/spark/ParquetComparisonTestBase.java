@@ -1,9 +1,10 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
+
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.server.columnar.ColumnarConfig;
@@ -68,7 +69,7 @@ abstract class ParquetComparisonTestBase extends JavaDataFrameSuiteBase {
    * Scans all columns of a table repeatedly until the scan is served entirely from column chunks.
    */
   static void awaitChunks(SparkSession session, String table) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "chunks of " + table,
         Duration.ofMinutes(2),
         () -> {

@@ -1,5 +1,6 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.arrowraft.catalog.stage.StageWriter;
 import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaEdit;
 import java.time.Duration;
@@ -102,7 +102,7 @@ class SparkConcurrentDdlIT extends ConcurrentCasesTestBase {
           SchemaEdit move = new SchemaEdit.MoveColumn("payer", Optional.of("payee"));
           client.await(client.tables().alter().edit(table, List.of(move)));
           // Loading the table makes the connector's client in this JVM see the new schema.
-          ConditionPoller.awaitCondition(
+          awaitCondition(
               "the new column order",
               Duration.ofMinutes(1),
               () -> Optional.of(secondColumn(table)).filter("payer"::equals));

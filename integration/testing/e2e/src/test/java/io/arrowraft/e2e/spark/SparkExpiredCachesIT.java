@@ -1,5 +1,6 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -7,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.options.ClientOptions;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Timestamp;
@@ -107,7 +107,7 @@ class SparkExpiredCachesIT extends JavaDataFrameSuiteBase {
     cached.count();
 
     collectAllVersions();
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "stores to learn of the safe point",
         OldRows.TIMEOUT,
         () ->

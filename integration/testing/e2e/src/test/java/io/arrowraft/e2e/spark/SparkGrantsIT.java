@@ -1,12 +1,12 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.catalog.user.UserAccount.Grant;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
@@ -101,7 +101,7 @@ class SparkGrantsIT {
     sql("INSERT OVERWRITE admin.shop.orders SELECT id, id % 7 FROM range(70000)");
     spark.conf().unset("spark.datasource.tikv.statistics.auto");
     sql("SELECT count(*) FROM job.shop.orders JOIN range(3) r ON v = r.id");
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "statistics",
         Duration.ofMinutes(1),
         () ->

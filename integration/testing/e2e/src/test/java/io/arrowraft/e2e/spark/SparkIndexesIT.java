@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.arrowraft.e2e.ConditionPoller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -206,7 +206,7 @@ class SparkIndexesIT extends ConcurrentCasesTestBase {
 
   private void analyzeAfterImport() {
     sql("CREATE TABLE c.loaded.sales AS SELECT id % 50 AS shop, 'x' AS note FROM range(70000)");
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "statistics",
         Duration.ofMinutes(1),
         () ->

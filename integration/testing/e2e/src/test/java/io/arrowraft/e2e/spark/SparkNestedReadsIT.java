@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.util.List;
@@ -197,7 +197,7 @@ class SparkNestedReadsIT extends ParquetComparisonTestBase {
 
     String sql =
         "SELECT id, address.city, address.country, nums, size(items) FROM people WHERE address.zip IN (37, 74, 111, 185)";
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "chunks of the added field",
         Duration.ofMinutes(2),
         () -> {

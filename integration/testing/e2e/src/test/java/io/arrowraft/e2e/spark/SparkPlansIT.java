@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.server.coprocessor.CoprocessorCounters;
-import java.net.ServerSocket;
+import io.arrowraft.testkit.FreePorts;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.SparkArithmeticException;
@@ -185,10 +185,7 @@ class SparkPlansIT extends SparkClusterTestBase {
 
   @Test
   void reportsUnreachablePlacementDriverWithRemedy() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.one();
     assertThatThrownBy(
             () ->
                 spark()

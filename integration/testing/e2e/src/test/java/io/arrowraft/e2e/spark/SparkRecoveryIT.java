@@ -1,5 +1,6 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.backup.Backup;
@@ -9,7 +10,6 @@ import io.arrowraft.backup.job.RowFormat;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.recovery.CounterRepair;
 import io.arrowraft.client.Database;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.StreamingQuery;
@@ -58,7 +57,10 @@ class SparkRecoveryIT extends StreamingTestBase {
       put(create(counters("shop.t").primaryKey("id")), 1L, 10L);
       before = now();
       finish(copy("healthy"));
-      await("two voters", () -> hasTwoVoters() ? Optional.empty() : Optional.of("one voter"));
+      awaitCondition(
+          "two voters",
+          TIMEOUT,
+          () -> hasTwoVoters() ? Optional.empty() : Optional.of("one voter"));
       failed =
           own.await(own.placement().stores()).stream()
               .filter(store -> store.meta().getAddress().equals(cluster.storeAddresses().get(1)))
@@ -70,10 +72,12 @@ class SparkRecoveryIT extends StreamingTestBase {
     try (EmbeddedCluster cluster = EmbeddedCluster.start(options.withStores(1));
         AsyncClient own = AsyncClient.connect(cluster.clientOptions())) {
       connect("r", cluster, own);
-      await(
+      awaitCondition(
           "the recovery",
+          TIMEOUT,
           () -> lacking("accepted", cluster, RECOVERY, "{\"stores\":[" + failed + "]}"));
-      await("its end", () -> lacking("\"finished\"", cluster, RECOVERY + "/show", ""));
+      awaitCondition(
+          "its end", TIMEOUT, () -> lacking("\"finished\"", cluster, RECOVERY + "/show", ""));
       assertThat(
               new CounterRepair(own.transactions(), own.tables().records(), own::await)
                   .run(table -> {}))
@@ -178,10 +182,6 @@ class SparkRecoveryIT extends StreamingTestBase {
             region ->
                 region.peers().stream().map(Peer::getRole).filter(PeerRole.Voter::equals).count()
                     == 2);
-  }
-
-  private static void await(String what, Supplier<Optional<String>> unmetReason) {
-    ConditionPoller.awaitCondition(what, TIMEOUT, unmetReason);
   }
 
   /** Calls the HTTP API, and returns the response unless it contains the expected text. */

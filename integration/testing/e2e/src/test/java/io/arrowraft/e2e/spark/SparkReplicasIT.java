@@ -1,11 +1,11 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.options.ClientOptions;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Bytes;
@@ -47,7 +47,7 @@ class SparkReplicasIT extends SparkClusterTestBase {
     stores =
         EmbeddedCluster.start(EmbeddedOptions.defaults(data).withStores(2).withColumnarStores(1));
     client = AsyncClient.connect(ClientOptions.of(stores.pdAddress()));
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "three replicas",
         TIMEOUT,
         () ->
@@ -124,7 +124,7 @@ class SparkReplicasIT extends SparkClusterTestBase {
               replica,
               "freshness.millis",
               "30000");
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "chunks on the " + replica,
           TIMEOUT,
           () -> {
@@ -160,7 +160,7 @@ class SparkReplicasIT extends SparkClusterTestBase {
   }
 
   private static void awaitPlans(boolean any) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         any ? "a plan to start" : "all plans to finish",
         TIMEOUT,
         () ->

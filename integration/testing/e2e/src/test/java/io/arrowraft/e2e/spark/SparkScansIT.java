@@ -1,10 +1,10 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
@@ -130,7 +130,7 @@ class SparkScansIT extends SparkClusterTestBase {
     String tenth = "SELECT id FROM numbers TABLESAMPLE (10 PERCENT) REPEATABLE (1)";
 
     assertThat(plan(totals)).contains("BatchScan");
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "a result from chunk headers",
         Duration.ofSeconds(30),
         () -> {

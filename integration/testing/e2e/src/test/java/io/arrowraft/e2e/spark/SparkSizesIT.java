@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.rows.LoadOptions;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
@@ -66,7 +66,7 @@ class SparkSizesIT extends SparkClusterTestBase {
             Duration.ofMinutes(2));
 
     long held = TEXTS * TEXT_BYTES;
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "an estimate of what was loaded",
         Duration.ofSeconds(30),
         () ->

@@ -6,13 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.e2e.LocalCluster;
-import io.arrowraft.e2e.Program;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.runtime.threads.OpenResources;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -71,8 +73,8 @@ class SparkSmokeTest {
                     .withStores(1)
                     .withSettings(Map.of("columnar.min-scan-rows", "64"))));
     client = opened.add(AsyncClient.connect(cluster.clientOptions()));
-    int port = LocalCluster.freePorts(1)[0];
-    Program sqlServer = opened.add(startSqlServer(directory, port));
+    int port = FreePorts.one();
+    RunningProgram sqlServer = opened.add(startSqlServer(directory, port));
     spark = opened.add(startSpark());
     spark.sql("USE smoke");
     sqlServer.awaitReady();
@@ -181,21 +183,21 @@ class SparkSmokeTest {
         .isEqualTo(generated.toSchema(1).columns());
   }
 
-  private Program startSqlServer(Path directory, int port) {
-    // LocalCluster.launcher() would first create the class archive, which takes longer than this
+  private RunningProgram startSqlServer(Path directory, int port) {
+    // SourceTree.launcher() would first create the class archive, which takes longer than this
     // test.
-    Path launcher = Path.of(System.getProperty("arrowraft.home"), "arrowraft");
-    return new Program(
-        directory,
-        Map.of("ARROWRAFT_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"),
-        List.of(
+    Path launcher = SourceTree.resolve("arrowraft");
+    return Program.of(
             launcher.toString(),
             "sql-server",
             "--pd=" + cluster.pdAddress(),
             "--port=" + port,
             "--flight-port=0",
             "--status-port=0",
-            "--set=warm-up-time=0s"));
+            "--set=warm-up-time=0s")
+        .in(directory)
+        .withEnvironment(Map.of("ARROWRAFT_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"))
+        .start();
   }
 
   private SparkSession startSpark() {

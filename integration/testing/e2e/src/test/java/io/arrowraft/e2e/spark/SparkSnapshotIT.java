@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.rows.TableHandle;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -118,7 +118,7 @@ class SparkSnapshotIT extends SparkClusterTestBase {
         int before = moves.get();
         Dataset<Row> total = spark().sql(query);
         // Transfers commit between planning and execution, and between the scans of the query.
-        ConditionPoller.awaitCondition(
+        awaitCondition(
             "more transfers",
             MOVES_TIMEOUT,
             () ->

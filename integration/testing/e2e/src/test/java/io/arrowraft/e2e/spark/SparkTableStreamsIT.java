@@ -1,11 +1,11 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.window;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.bulk.ImportOptions;
@@ -186,7 +186,7 @@ class SparkTableStreamsIT extends StreamingTestBase {
     try {
       client.await(begun);
       new Thread(query, "query").start();
-      ConditionPoller.awaitCondition(
+      awaitCondition(
           "the query",
           Duration.ofMinutes(1),
           () -> query.isDone() || awaitsImport() ? Optional.empty() : Optional.of("running"));

@@ -1,9 +1,9 @@
 package io.arrowraft.e2e.spark;
 
+import static io.arrowraft.testkit.Waiting.awaitCondition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.e2e.ConditionPoller;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import java.time.Duration;
@@ -211,7 +211,7 @@ class SparkVariantIT extends ParquetComparisonTestBase {
   }
 
   private void awaitFromChunks(String sql, String... expected) {
-    ConditionPoller.awaitCondition(
+    awaitCondition(
         "chunks of the variant paths",
         Duration.ofMinutes(2),
         () -> {

@@ -8,7 +8,8 @@ import io.arrowraft.client.Database;
 import io.arrowraft.client.Table;
 import io.arrowraft.client.data.Row;
 import io.arrowraft.e2e.LocalCluster;
-import io.arrowraft.e2e.Program;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.SourceTree;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -106,13 +107,10 @@ class SparkWritersModelIT extends GuestTableTestBase {
       }
       assertThat(Set.copyOf(history.values())).hasSizeGreaterThan(15);
       for (String table : List.of("w.p", "w.c")) {
-        Program.run(
-            directory,
-            LocalCluster.launcher(),
-            "check",
-            "table",
-            table,
-            "--pd=" + cluster.pdAddress());
+        Program.of(SourceTree.launcher())
+            .in(directory)
+            .run("check", "table", table, "--pd=" + cluster.pdAddress())
+            .success();
       }
     }
   }

@@ -3,14 +3,14 @@ package io.arrowraft.e2e.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.e2e.SharedTestCluster;
+import io.arrowraft.testkit.ChildJvm;
+import io.arrowraft.testkit.Program;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the standalone connector jar, the only file that a user adds to Spark. */
 @ExtendWith(SharedTestCluster.Resolver.class)
 class StandaloneJarIT {
-  private static final long PROGRAM_SECONDS_MAX = 120;
+  private static final Duration PROGRAM_TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
 
@@ -73,18 +73,12 @@ class StandaloneJarIT {
             .findFirst()
             .orElseThrow();
     SparkClusterTestBase.loadTables(cluster);
-    Path output = directory.resolve("output.txt");
-    Process program =
-        new ProcessBuilder(command(cluster.pdAddress(), table.name(), "amount"))
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    boolean ended = program.waitFor(PROGRAM_SECONDS_MAX, TimeUnit.SECONDS);
-    program.destroyForcibly();
-    String printed = Files.readString(output);
-    assertThat(ended).as(printed).isTrue();
-    assertThat(program.exitValue()).as(printed).isZero();
+    String printed =
+        application()
+            .in(directory)
+            .withTimeout(PROGRAM_TIMEOUT)
+            .run(cluster.pdAddress(), table.name(), "amount")
+            .success();
     assertThat(printed)
         .contains("answer: 9 76000000001.00")
         .contains("rows: " + table.rows().size())
@@ -95,19 +89,14 @@ class StandaloneJarIT {
    * Returns a command that runs the application from source, with no test classes on its class
    * path.
    */
-  private static List<String> command(String... arguments) throws Exception {
+  private static Program application() throws Exception {
     String path =
         Stream.concat(SparkClassPath.spark().stream(), Stream.of(SparkClassPath.connector()))
             .map(Path::toString)
             .collect(Collectors.joining(File.pathSeparator));
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx1g");
-    command.addAll(SparkClassPath.jvmOptions());
-    command.addAll(List.of("-cp", path));
-    command.add(
-        Path.of(StandaloneJarIT.class.getResource("/ShellProgram.java").toURI()).toString());
-    command.addAll(List.of(arguments));
-    return command;
+    Path source = Path.of(StandaloneJarIT.class.getResource("/ShellProgram.java").toURI());
+    return ChildJvm.tool("java")
+        .withArguments(SparkClassPath.jvmOptions())
+        .withArguments("-Xmx1g", "-cp", path, source);
   }
 }

@@ -1,18 +1,16 @@
 package io.arrowraft.e2e.spark;
 
-import io.arrowraft.e2e.ConditionPoller;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -30,11 +28,10 @@ final class SubmittedApplication implements AutoCloseable {
   /** JVM options that favor fast startup, because all three processes are short-lived. */
   static final List<String> SHORT_LIVED = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-  private final Path output;
-  private final Process driver;
+  private final RunningProgram driver;
 
-  private SubmittedApplication(Path output, Process driver) {
-    this.output = output;
+  private SubmittedApplication(RunningProgram driver) {
+
     this.driver = driver;
   }
 
@@ -50,10 +47,7 @@ final class SubmittedApplication implements AutoCloseable {
     Path jars = Files.createDirectories(directory.resolve("jars"));
     writeClassPathJar(SparkClassPath.spark(), jars.resolve("spark.jar"));
     List<String> command = new ArrayList<>();
-    command.add(javaHome.resolve("bin/java").toString());
     command.add("-Xmx1g");
-    command.addAll(SHORT_LIVED);
-    command.addAll(SparkClassPath.jvmOptions());
     command.addAll(List.of("-cp", jars + File.separator + "*"));
     command.add("org.apache.spark.deploy.SparkSubmit");
     command.addAll(List.of("--master", "local-cluster[2,1,512]"));
@@ -65,30 +59,28 @@ final class SubmittedApplication implements AutoCloseable {
     settings.forEach((name, value) -> command.addAll(List.of("--conf", name + "=" + value)));
     command.add(program(directory).toString());
     command.addAll(queries);
-    ProcessBuilder builder = withSparkEnvironment(command, directory, javaHome);
-    Path output = directory.resolve("driver.txt");
-    SubmittedApplication application =
-        new SubmittedApplication(
-            output,
-            builder
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start());
-    application.awaitResults();
-    return application;
+    RunningProgram driver = driverJvm(directory, javaHome).withArguments(command).start();
+    return new SubmittedApplication(
+        driver.awaitLine(line -> line.startsWith(SubmittedProgram.SERVES), TIMEOUT));
   }
 
-  /** Returns a process builder with the environment that Spark's launch scripts set. */
-  static ProcessBuilder withSparkEnvironment(List<String> command, Path sparkHome, Path javaHome) {
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("SPARK_HOME", sparkHome.toString());
-    builder
-        .environment()
-        .put("SPARK_SCALA_VERSION", Properties.versionNumberString().replaceAll("\\.\\d+$", ""));
-    builder.environment().put("JAVA_HOME", javaHome.toString());
-    builder.environment().put("SPARK_LOCAL_IP", "127.0.0.1");
-    return builder;
+  /** Returns {@code java} with the options and the environment that Spark's launch scripts set. */
+  static Program driverJvm(Path sparkHome, Path javaHome) {
+    String scalaVersion = Properties.versionNumberString().replaceAll("\\.\\d+$", "");
+    return Program.of(javaHome.resolve("bin/java"))
+        .withArguments(SHORT_LIVED)
+        .withArguments(SparkClassPath.jvmOptions())
+        .in(sparkHome)
+        .withEnvironment(
+            Map.of(
+                "SPARK_HOME",
+                sparkHome.toString(),
+                "SPARK_SCALA_VERSION",
+                scalaVersion,
+                "JAVA_HOME",
+                javaHome.toString(),
+                "SPARK_LOCAL_IP",
+                "127.0.0.1"));
   }
 
   /** Writes an empty jar whose manifest class path lists {@code jars}. */
@@ -114,39 +106,9 @@ final class SubmittedApplication implements AutoCloseable {
     return jar;
   }
 
-  private void awaitResults() {
-    try {
-      ConditionPoller.awaitCondition(
-          "the submitted application's results",
-          TIMEOUT,
-          () ->
-              driver.isAlive() && linesAfter(SubmittedProgram.SERVES).isEmpty()
-                  ? Optional.of(readOutput())
-                  : Optional.empty());
-      if (linesAfter(SubmittedProgram.SERVES).isEmpty()) {
-        throw new IllegalStateException("the submitted application exited early: " + readOutput());
-      }
-    } catch (RuntimeException failure) {
-      close();
-      throw failure;
-    }
-  }
-
   /** Returns the remainder of each output line that starts with {@code word}. */
   List<String> linesAfter(String word) {
-    return readOutput()
-        .lines()
-        .filter(line -> line.startsWith(word))
-        .map(line -> line.substring(word.length()))
-        .toList();
-  }
-
-  private String readOutput() {
-    try {
-      return Files.readString(output);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
+    return driver.linesAfter(word);
   }
 
   /** Returns the address of the Spark Connect server. */
@@ -156,18 +118,12 @@ final class SubmittedApplication implements AutoCloseable {
 
   @Override
   public void close() {
-    List<ProcessHandle> executors = driver.descendants().toList();
-    try {
-      driver.getOutputStream().close();
-      if (!driver.waitFor(30, TimeUnit.SECONDS)) {
-        driver.destroyForcibly();
-      }
-    } catch (IOException closedAlready) {
-      driver.destroyForcibly();
-    } catch (InterruptedException interrupted) {
-      driver.destroyForcibly();
-      Thread.currentThread().interrupt();
+    List<ProcessHandle> executors = driver.handle().descendants().toList();
+    try (driver) {
+      driver.closeInput();
+      driver.exitsWithin(Duration.ofSeconds(30));
+    } finally {
+      executors.forEach(ProcessHandle::destroyForcibly);
     }
-    executors.forEach(ProcessHandle::destroyForcibly);
   }
 }

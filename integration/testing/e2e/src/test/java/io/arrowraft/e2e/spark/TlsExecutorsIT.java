@@ -9,6 +9,7 @@ import io.arrowraft.e2e.LocalCluster;
 import io.arrowraft.rpc.grpc.tls.LocalCertificates;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ class TlsExecutorsIT {
   @Tag("spark-connect")
   void tablesAreReadWithCertificates() throws IOException {
     Path data = directory.resolve("data");
-    int[] ports = LocalCluster.freePorts(2);
+    int[] ports = FreePorts.consecutive(2);
     try (LocalCluster cluster = LocalCluster.start(data, 1, ports[0], ports[1], "--tls")) {
       LocalCertificates certificates = LocalCertificates.in(data.resolve("tls"));
       try (AsyncClient client =

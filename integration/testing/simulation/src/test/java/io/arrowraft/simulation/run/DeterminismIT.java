@@ -3,12 +3,10 @@ package io.arrowraft.simulation.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.simulation.main.Simulate;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import io.arrowraft.testkit.ChildJvm;
+import io.arrowraft.testkit.RunningProgram;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -25,35 +23,25 @@ class DeterminismIT {
    * off.
    */
   @Test
-  void sameSeedProducesSameTraceInJvmsWithDifferentHashSeeds()
-      throws IOException, InterruptedException {
-    Process one = fork("-XX:hashCode=5", "-Xshare:off");
-    Process other = fork("-XX:hashCode=0", "-Xshare:auto", "-XX:+UseSerialGC");
+  void sameSeedProducesSameTraceInJvmsWithDifferentHashSeeds() {
+    RunningProgram one = fork("-XX:hashCode=5", "-Xshare:off");
+    RunningProgram other = fork("-XX:hashCode=0", "-Xshare:auto", "-XX:+UseSerialGC");
     SimulationReport here = Simulation.of(SEED);
     String trace = here.traceHash() + " after " + here.events();
     assertThat(trace(one)).isEqualTo(trace);
     assertThat(trace(other)).isEqualTo(trace);
   }
 
-  private static Process fork(String... options) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:+UnlockExperimentalVMOptions");
-    // Newer JDKs need a flag to allow Arrow's use of Unsafe; older JDKs do not recognize it.
-    command.add("-XX:+IgnoreUnrecognizedVMOptions");
-    command.add("--sun-misc-unsafe-memory-access=allow");
-    command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
-    command.add("-XX:TieredStopAtLevel=1");
-    command.addAll(List.of(options));
-    command.addAll(List.of("-Xmx512m", "-cp", System.getProperty("java.class.path")));
-    command.add(Simulate.class.getName());
-    command.add(Long.toString(SEED));
-    return new ProcessBuilder(command).redirectErrorStream(true).start();
+  private static RunningProgram fork(String... options) {
+    List<String> jvmOptions =
+        new ArrayList<>(
+            List.of("-XX:+UnlockExperimentalVMOptions", "-XX:TieredStopAtLevel=1", "-Xmx512m"));
+    jvmOptions.addAll(List.of(options));
+    return ChildJvm.of(Simulate.class, jvmOptions.toArray(String[]::new)).start(SEED);
   }
 
-  private static String trace(Process process) throws IOException, InterruptedException {
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+  private static String trace(RunningProgram process) {
+    String output = process.awaitExit().output();
     Matcher matcher = TRACE.matcher(output);
     assertThat(matcher.find()).as(output).isTrue();
     return matcher.group(1) + " after " + matcher.group(2);

@@ -2,6 +2,7 @@ package io.arrowraft.cli.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Gives tests access to the pages of the manual, their examples and their generated parts. */
 final class Manual {
-  static final Path ROOT = Path.of(System.getProperty("arrowraft.home"));
+  static final Path ROOT = SourceTree.root();
   static final Path DOCS = ROOT.resolve("integration/docs");
 
   private static final String UPDATE_PROPERTY = "manual.update";

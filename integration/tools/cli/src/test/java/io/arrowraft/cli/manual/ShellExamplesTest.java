@@ -1,5 +1,6 @@
 package io.arrowraft.cli.manual;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -163,13 +164,12 @@ class ShellExamplesTest {
     String body = command.option("-d", "");
     String method = command.option("-X", body.isEmpty() ? "GET" : "POST");
 
-    HttpResponse<String> response = send(method, address + url.group(2), body);
+    String target = address + url.group(2);
     // A store reports that it is not ready until its replicas have caught up.
-    long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (response.statusCode() == 503 && System.nanoTime() < end) {
-      Thread.sleep(50);
-      response = send(method, address + url.group(2), body);
-    }
+    HttpResponse<String> response =
+        await(target, Duration.ofSeconds(30))
+            .pollInterval(Duration.ofMillis(50))
+            .until(() -> send(method, target, body), received -> received.statusCode() != 503);
 
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
   }

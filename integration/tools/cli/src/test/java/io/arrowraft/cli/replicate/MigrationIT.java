@@ -7,8 +7,9 @@ import io.arrowraft.cli.OneStoreCluster;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.MySqlServer;
-import io.arrowraft.sql.testing.ExternalProgram;
-import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ReferenceServer;
+import io.arrowraft.testkit.SourceTree;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,10 +133,7 @@ class MigrationIT {
 
   /** Returns the manual's statements that have a title. */
   private static String manual(String title) throws Exception {
-    String page =
-        Files.readString(
-            Path.of(
-                System.getProperty("arrowraft.home"), "integration/docs/operations/replicate.md"));
+    String page = Files.readString(SourceTree.resolve("integration/docs/operations/replicate.md"));
     String fence = "```sql title=\"" + title + "\"";
     assertThat(page).contains(fence);
     int start = page.indexOf(fence) + fence.length();
@@ -151,13 +149,15 @@ class MigrationIT {
     Stream<String> common =
         Stream.of(
             "--host=127.0.0.1", "--port=" + port, "--user=root", "--default-character-set=utf8mb4");
-    return new ExternalProgram(ReferenceServer.mysqlProgram(program))
-        .run(Stream.concat(common, Stream.of(arguments)).toList(), input)
+    return Program.of(ReferenceServer.mysqlProgram(program))
+        .withArguments(Stream.concat(common, Stream.of(arguments)).toList())
+        .withInput(input)
+        .run()
         .success();
   }
 
   private static void sysbench(int port, String command) throws Exception {
-    new ExternalProgram("sysbench")
+    Program.installed("sysbench")
         .run(
             "oltp_write_only",
             "--mysql-host=127.0.0.1",

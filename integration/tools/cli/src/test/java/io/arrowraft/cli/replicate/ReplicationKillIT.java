@@ -1,5 +1,6 @@
 package io.arrowraft.cli.replicate;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -20,14 +21,15 @@ import io.arrowraft.sql.replicate.source.SourceServer;
 import io.arrowraft.sql.replicate.state.ReplicaCatalog;
 import io.arrowraft.sql.replicate.state.ReplicaTable;
 import io.arrowraft.sql.replicate.state.ReplicaTable.Phase;
-import io.arrowraft.sql.testing.ExternalProgram;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.testkit.ChildJvm;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ProgramResult;
+import io.arrowraft.testkit.ReferenceServer;
+import io.arrowraft.testkit.RunningProgram;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +50,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,8 +69,8 @@ class ReplicationKillIT {
   private static final Duration WAIT_MAX = Duration.ofMinutes(8);
 
   @TempDir private Path directory;
-  private final List<Process> processes = new ArrayList<>();
-  private final List<Process> commands = new ArrayList<>();
+  private final List<RunningProgram> processes = new ArrayList<>();
+  private final List<RunningProgram> commands = new ArrayList<>();
   private final Set<Long> totals = ConcurrentHashMap.newKeySet();
   private final AtomicLong snapshots = new AtomicLong();
   private final List<List<String>> sparkSnapshots = new CopyOnWriteArrayList<>();
@@ -78,7 +81,7 @@ class ReplicationKillIT {
   @AfterEach
   void stop() throws InterruptedException {
     ended.set(true);
-    processes.forEach(Process::destroyForcibly);
+    processes.forEach(RunningProgram::kill);
     if (server != null) {
       server.kill();
     }
@@ -88,7 +91,7 @@ class ReplicationKillIT {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void everySnapshotIsAStateOfTheSource() throws Exception {
     server = ReferenceServer.newMySql("--gtid-mode=ON", "--enforce-gtid-consistency=ON");
-    String pd = "--pd=127.0.0.1:" + freePort();
+    String pd = "--pd=127.0.0.1:" + FreePorts.one();
     arrowraft(
         "pd",
         "--port=" + pd.substring(pd.indexOf(':') + 1),
@@ -98,11 +101,11 @@ class ReplicationKillIT {
       "store",
       "run",
       pd,
-      "--address=127.0.0.1:" + freePort(),
+      "--address=127.0.0.1:" + FreePorts.one(),
       "--status-address=127.0.0.1:0",
       "--data=" + directory.resolve("store")
     };
-    Process store = arrowraft(runStore);
+    RunningProgram store = arrowraft(runStore);
     makeSourceDurable();
     run(
         "CREATE DATABASE bank",
@@ -112,16 +115,14 @@ class ReplicationKillIT {
             .mapToObj("(%d, 100)"::formatted)
             .collect(Collectors.joining(", ", "INSERT INTO bank.checking VALUES ", "")),
         "INSERT INTO bank.transit SELECT id, 0 FROM bank.checking");
-    assertThat(sysbench("prepare").waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    new ExternalProgram("go")
-        .in(directory, Map.of("GOBIN", directory.toString()))
-        .require("install", "github.com/pingcap/go-tpc/cmd/go-tpc@v1.0.12");
-    assertThat(
-            tpcc("prepare", "--threads=2", "--no-check")
-                .waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS))
-        .isTrue();
-    List<Process> load = startLoad();
-    await("the store is up", () -> log().lines().filter("ready"::equals).count() == 2);
+    assertThat(sysbench("prepare").exitsWithin(WAIT_MAX)).isTrue();
+    Program.installed("go")
+        .in(directory)
+        .withEnvironment(Map.of("GOBIN", directory.toString()))
+        .runOrSkip("install", "github.com/pingcap/go-tpc/cmd/go-tpc@v1.0.12");
+    assertThat(tpcc("prepare", "--threads=2", "--no-check").exitsWithin(WAIT_MAX)).isTrue();
+    List<RunningProgram> load = startLoad();
+    awaitWhileRunning("the store is up", () -> log().lines().filter("ready"::equals).count() == 2);
     String url = "mysql://root@127.0.0.1:" + server.port() + "/bank";
     String pdAddress = pd.substring("--pd=".length());
     try (AsyncClient connected = AsyncClient.connect(ClientOptions.of(pdAddress));
@@ -131,9 +132,9 @@ class ReplicationKillIT {
       CompletableFuture<Void> checks = repeat(this::checkSnapshot);
 
       // Tables are copied in the order of their names, so each workload gets two snapshots.
-      Process replicator = replicate("replicate", url, pd, "--threads=1");
-      await("some tables are copied", () -> phase("district") == Phase.STAGED);
-      replicator.destroyForcibly().waitFor();
+      RunningProgram replicator = replicate("replicate", url, pd, "--threads=1");
+      awaitWhileRunning("some tables are copied", () -> phase("district") == Phase.STAGED);
+      replicator.kill();
       assertThat(List.of(phase("transit"), phase("warehouse"))).containsOnly(Phase.COPYING);
       CompletableFuture<Void> sparkChecks =
           repeat(
@@ -149,23 +150,24 @@ class ReplicationKillIT {
           "ALTER TABLE bank.checking ADD note VARCHAR(9) DEFAULT 'new', ADD INDEX (balance)",
           "ALTER TABLE bank.orders ADD note VARCHAR(9) DEFAULT 'new'",
           "ALTER TABLE bank.sbtest1 ADD INDEX (pad)");
-      await(
+      awaitWhileRunning(
           "an index is being built",
           () -> catalog().tables().get("sbtest1").table().schema().evolution().lastIndexId() > 1);
-      replicator.destroyForcibly().waitFor();
+      replicator.kill();
       replicator = replicate("replicate", url, pd);
       awaitCurrent();
 
-      store.destroyForcibly().waitFor();
+      store.kill();
       arrowraft(runStore);
-      await("the store is up again", () -> log().lines().filter("ready"::equals).count() == 3);
+      awaitWhileRunning(
+          "the store is up again", () -> log().lines().filter("ready"::equals).count() == 3);
       run(
           "ALTER TABLE bank.transit ADD created DATETIME(6) DEFAULT CURRENT_TIMESTAMP(6)",
           "ALTER TABLE bank.district ADD created DATETIME(6) DEFAULT CURRENT_TIMESTAMP(6)");
       awaitCurrent();
 
       server.kill();
-      load.forEach(Process::destroyForcibly);
+      load.forEach(RunningProgram::kill);
       server.restart();
       makeSourceDurable();
       load = startLoad();
@@ -175,7 +177,7 @@ class ReplicationKillIT {
       assertThat(Commands.run(0, "replicate", "status", pd)).contains("Lag", "12 of 12 live");
 
       ended.set(true);
-      load.forEach(Process::destroyForcibly);
+      load.forEach(RunningProgram::kill);
       CompletableFuture.allOf(transfers, checks, sparkChecks)
           .get(WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
       assertThat(totals).as("totals of %s snapshots", snapshots).containsExactly(100L * ACCOUNTS);
@@ -192,25 +194,16 @@ class ReplicationKillIT {
       }
       assertThat(Commands.run(0, "replicate", "promote", url, pd))
           .contains("12 tables in bank are writable");
-      assertThat(replicator.waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(replicator.exitsWithin(WAIT_MAX)).isTrue();
       assertThat(log())
           .contains("Table transit is hidden", "will retry", "promoted")
           .doesNotContain("Table sbtest1 is hidden", "Table checking is hidden");
     }
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
-  private Process start(Stream<String> command) throws IOException {
-    Process process =
-        new ProcessBuilder(command.toList())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
-            .start();
+  private RunningProgram start(Program program) {
+    RunningProgram process =
+        program.withLog(directory.resolve("log")).withTimeout(WAIT_MAX).start();
     processes.add(process);
     return process;
   }
@@ -219,36 +212,22 @@ class ReplicationKillIT {
     return Files.readString(directory.resolve("log"));
   }
 
-  private Process arrowraft(String... arguments) throws IOException {
-    Stream<String> inherited =
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(
-                option -> option.startsWith("--add-opens") || option.startsWith("-XX:TieredStop"));
-    Process process =
+  private RunningProgram arrowraft(String... arguments) {
+    RunningProgram process =
         start(
-            Stream.of(
-                    Stream.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx768m",
-                        "-XX:+UseSerialGC"),
-                    inherited,
-                    Stream.of(
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ArrowraftCommand.class.getName()),
-                    Stream.of(arguments))
-                .flatMap(words -> words));
+            ChildJvm.of(ArrowraftCommand.class, "-Xmx768m", "-XX:+UseSerialGC")
+                .withArguments(List.of(arguments)));
     commands.add(process);
     return process;
   }
 
   /** On a busy machine, the first request of a new JVM can time out, and the command then exits. */
-  private Process replicate(String... arguments) throws Exception {
+  private RunningProgram replicate(String... arguments) throws Exception {
     for (int attempt = 1; ; attempt++) {
       int offset = log().length();
-      Process process = arrowraft(arguments);
+      RunningProgram process = arrowraft(arguments);
       commands.remove(process);
-      await(
+      awaitWhileRunning(
           "the command starts",
           () -> !process.isAlive() || log().indexOf("Replicating ", offset) >= 0);
       if (process.isAlive() || attempt == 5) {
@@ -258,9 +237,9 @@ class ReplicationKillIT {
     }
   }
 
-  private Process sysbench(String command) throws IOException {
+  private RunningProgram sysbench(String command) throws IOException {
     return start(
-        Stream.of(
+        Program.of(
             "sysbench",
             "oltp_write_only",
             "--mysql-host=127.0.0.1",
@@ -274,21 +253,20 @@ class ReplicationKillIT {
             command));
   }
 
-  private Process tpcc(String... arguments) throws IOException {
+  private RunningProgram tpcc(String... arguments) {
     return start(
-        Stream.concat(
-            Stream.of(
-                directory.resolve("go-tpc").toString(),
+        Program.of(
+                directory.resolve("go-tpc"),
                 "tpcc",
                 "--db=bank",
                 "--warehouses=1",
                 "--interval=24h",
-                "--port=" + server.port()),
-            Stream.of(arguments)));
+                "--port=" + server.port())
+            .withArguments(List.of(arguments)));
   }
 
   /** With think times, the terminals of TPC-C run about five transactions per second. */
-  private List<Process> startLoad() throws IOException {
+  private List<RunningProgram> startLoad() throws IOException {
     return List.of(sysbench("run"), tpcc("run", "--threads=100", "--wait", "--ignore-error"));
   }
 
@@ -370,7 +348,7 @@ class ReplicationKillIT {
     try (SourceServer source = connect()) {
       end = source.position();
     }
-    await(
+    awaitWhileRunning(
         "the replica is current",
         () -> {
           ReplicaCatalog now = catalog();
@@ -379,21 +357,29 @@ class ReplicationKillIT {
         });
     long checked = snapshots.get();
     int checkedBySpark = sparkSnapshots.size();
-    await(
+    awaitWhileRunning(
         "snapshots are checked",
         () -> snapshots.get() >= checked + 20 && sparkSnapshots.size() >= checkedBySpark + 2);
   }
 
-  private void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    while (!condition.call()) {
-      assertThat(commands.stream().filter(process -> !process.isAlive()).map(Process::exitValue))
-          .as("%s", log())
-          .doesNotContain(1, 2);
-      assertThat(deadline - System.nanoTime())
-          .as("time left until %s; %s", what, log())
-          .isPositive();
-      Thread.sleep(30);
+  /** Waits for a condition, and fails as soon as one of Arrowraft's commands does. */
+  private void awaitWhileRunning(String what, Callable<Boolean> condition) throws IOException {
+    try {
+      await(what, WAIT_MAX)
+          .pollInterval(Duration.ofMillis(30))
+          .failFast(() -> assertNoCommandFailed())
+          .until(condition);
+    } catch (ConditionTimeoutException timeout) {
+      throw new AssertionError(log(), timeout);
+    }
+  }
+
+  private void assertNoCommandFailed() {
+    for (RunningProgram command : commands) {
+      if (!command.isAlive()) {
+        ProgramResult result = command.awaitExit();
+        assertThat(result.exitCode()).as("%s", result.output()).isNotIn(1, 2);
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.cli.sql;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -8,6 +9,9 @@ import io.arrowraft.cli.ArrowraftCommand;
 import io.arrowraft.sql.flight.FlightSqlServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.ChildJvm;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;
@@ -15,17 +19,14 @@ import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
@@ -139,10 +140,7 @@ class SqlShellIT {
 
   @Test
   void connectionFailuresNameTheRemedy() throws IOException {
-    int unused;
-    try (ServerSocket socket = new ServerSocket(0)) {
-      unused = socket.getLocalPort();
-    }
+    int unused = FreePorts.one();
     Outcome absent = sql(unused, "-e", "SELECT 1");
     Outcome plain = sql("--tls", "-e", "SELECT 1");
     Outcome denied = sql("--user=unknown", "-e", "SELECT 1");
@@ -157,9 +155,9 @@ class SqlShellIT {
     String user = "shell_" + session.namespace();
     session.run("CREATE USER " + user + " IDENTIFIED BY 'secret'");
     Path classes = directory.resolve("classes.log");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+    Program shell =
+        ChildJvm.tool("java")
+            .withArguments(
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--sun-misc-unsafe-memory-access=allow",
@@ -173,13 +171,10 @@ class SqlShellIT {
                 "--port=" + SERVER.port(),
                 "--user=" + user,
                 "--format=csv")
-            .redirectInput(Files.writeString(directory.resolve("in"), "SELECT 'é' AS s").toFile())
-            .redirectErrorStream(true);
-    builder.environment().put("ARROWRAFT_PASSWORD", "secret");
-    builder.environment().put("LC_ALL", "C");
-    Process process = builder.start();
-    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8)).isEqualTo("s\né\n");
-    assertThat(process.waitFor()).isZero();
+            .withInput("SELECT 'é' AS s")
+            .withEnvironment(Map.of("ARROWRAFT_PASSWORD", "secret", "LC_ALL", "C"));
+
+    assertThat(shell.run().success()).isEqualTo("s\né\n");
     assertThat(Files.readAllLines(classes))
         .anyMatch(line -> line.startsWith(SqlConnection.class.getName()))
         .noneMatch(line -> line.startsWith("org.apache.spark.") || line.startsWith("scala."));
@@ -209,7 +204,12 @@ class SqlShellIT {
 
       session.run("BEGIN", "DELETE FROM inventory");
       user.type("UPDATE inventory SET id = 4714; COMMIT;\r", "");
-      await(() -> session.rows("SHOW PROCESSLIST").toString().contains("4714"), screen);
+      await("the update to run")
+          .untilAsserted(
+              () ->
+                  assertThat(session.rows("SHOW PROCESSLIST").toString())
+                      .as(() -> screen.toString(UTF_8))
+                      .contains("4714"));
       terminal.raise(Terminal.Signal.INT);
       user.type("", "Skipped 1 later statement.");
       user.type("exit\r", "The open transaction was rolled back.");
@@ -225,15 +225,8 @@ class SqlShellIT {
     void type(String input, String expected) throws IOException {
       keys.write(input.getBytes(UTF_8));
       keys.flush();
-      await(() -> screen.toString(UTF_8).contains(expected), screen);
-    }
-  }
-
-  private static void await(BooleanSupplier condition, ByteArrayOutputStream screen) {
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(deadline - System.nanoTime()).as(() -> screen.toString(UTF_8)).isPositive();
-      LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+      await("the shell's response")
+          .untilAsserted(() -> assertThat(screen.toString(UTF_8)).contains(expected));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.arrowraft.cli.sqlserver;
 
-import static io.arrowraft.sql.testing.SqlFixture.await;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.cli.OneStoreCluster;
@@ -8,9 +8,9 @@ import io.arrowraft.cli.process.ProcessMeters;
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the probes of running servers. */
 @Timeout(180)
 class ReadinessIT {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final Configuration SETTINGS =
       SqlFixture.settings()
           .with(SqlSettings.STATUS_PORT, 0)
@@ -45,7 +46,7 @@ class ReadinessIT {
 
     stopping.start();
 
-    await("unready", () -> get(address, "/ready").contains("shutting down"));
+    await("unready", WAIT_TIMEOUT).until(() -> get(address, "/ready").contains("shutting down"));
     assertThat(get(address, "/status")).startsWith("HTTP/1.1 503");
     assertThat(get(address, "/live")).startsWith("HTTP/1.1 200");
     stopping.interrupt();
@@ -81,13 +82,15 @@ class ReadinessIT {
       String sql = server.statusAddress();
       String store = cluster.storeStatusAddress();
       for (String address : List.of(cluster.pdAddress(), store, sql)) {
-        await(address, () -> get(address, "/ready").startsWith("HTTP/1.1 200"));
+        await(address, WAIT_TIMEOUT).until(() -> get(address, "/ready").startsWith("HTTP/1.1 200"));
       }
 
       cluster.stopPd();
 
-      await("the SQL server", () -> get(sql, "/ready").contains("unable to get a timestamp"));
-      await("the store", () -> get(store, "/ready").contains("heartbeat to the placement driver"));
+      await("the SQL server", WAIT_TIMEOUT)
+          .until(() -> get(sql, "/ready").contains("unable to get a timestamp"));
+      await("the store", WAIT_TIMEOUT)
+          .until(() -> get(store, "/ready").contains("heartbeat to the placement driver"));
       assertThat(List.of(get(sql, "/live"), get(store, "/live")))
           .allMatch(response -> response.startsWith("HTTP/1.1 200"));
     }
@@ -96,10 +99,7 @@ class ReadinessIT {
   @Test
   @Tag("nightly")
   void waitsForStoreIfFirstReadOfCatalogTimesOut(@TempDir Path directory) throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.one();
     try (OneStoreCluster cluster = new OneStoreCluster(directory)) {
       cluster.stopStore();
       Configuration settings =
@@ -109,7 +109,8 @@ class ReadinessIT {
       FutureTask<SqlServerProcess> starting =
           new FutureTask<>(() -> SqlServerProcess.start(settings, ProcessMeters.prometheus()));
       new Thread(starting).start();
-      await("the first timeout", () -> starting.isDone() || isWaitingForCluster(port));
+      await("the first timeout", WAIT_TIMEOUT)
+          .until(() -> starting.isDone() || isWaitingForCluster(port));
 
       cluster.startStore();
 

@@ -1,5 +1,6 @@
 package io.arrowraft.embedded.api;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -182,9 +183,8 @@ class DatabaseTest extends ApiTestBase {
     Thread thread = new Thread(call);
     thread.setUncaughtExceptionHandler((failed, cause) -> failure.complete(cause));
     thread.start();
-    while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
-      Thread.onSpinWait();
-    }
+    await("the call to block")
+        .until(() -> !thread.isAlive() || thread.getState() == Thread.State.TIMED_WAITING);
     thread.interrupt();
     thread.join();
     return failure.getNow(null);

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
@@ -133,16 +132,11 @@ final class FuzzedCluster implements AutoCloseable {
 
   /** Waits until the first region has a voter on every store. */
   void awaitReplicas(AsyncClient client) {
-    long deadline = System.nanoTime() + Fuzzer.RETRY_TIMEOUT.toNanos();
-    while (client.await(client.placement().region(Bytes.EMPTY)).orElseThrow().peers().stream()
-            .filter(peer -> peer.getRole() == PeerRole.Voter)
-            .count()
-        < STORES) {
-      if (System.nanoTime() > deadline) {
-        throw new AssertionError("The first region was not replicated");
-      }
-      LockSupport.parkNanos(20_000_000);
-    }
+    Fuzzer.retrying("the replicas of the first region")
+        .until(
+            () -> client.await(client.placement().region(Bytes.EMPTY)).orElseThrow().peers(),
+            peers ->
+                peers.stream().filter(peer -> peer.getRole() == PeerRole.Voter).count() >= STORES);
   }
 
   /** Removes and returns the faults that the nodes have reported. The nodes keep running. */

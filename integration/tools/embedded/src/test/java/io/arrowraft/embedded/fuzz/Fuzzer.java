@@ -1,5 +1,6 @@
 package io.arrowraft.embedded.fuzz;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -10,8 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Sends seeds (valid requests) and mutated copies of them to a cluster, one at a time, and collects
@@ -56,19 +58,20 @@ final class Fuzzer {
 
   /** Retries the valid request until it succeeds, and reports a fault on timeout. */
   void checkValid(Seed seed) {
-    long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
     String expected = seed.options().get("expect");
-    while (true) {
-      String error = send(protocol(seed), seed, variables(), null).error();
-      if (expected == null ? error.isEmpty() : error.contains(expected)) {
-        return;
-      }
-      if (System.nanoTime() > deadline) {
-        report(seed.call() + " fails although it is valid: " + error);
-        return;
-      }
-      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+    try {
+      retrying(seed.call())
+          .until(
+              () -> send(protocol(seed), seed, variables(), null).error(),
+              error -> expected == null ? error.isEmpty() : error.contains(expected));
+    } catch (ConditionTimeoutException timeout) {
+      report(seed.call() + " fails although it is valid: " + timeout.getMessage());
     }
+  }
+
+  /** Returns the retry policy for valid requests. */
+  static ConditionFactory retrying(String description) {
+    return await(description, RETRY_TIMEOUT).pollInterval(RETRY_PAUSE);
   }
 
   void mutate(Seed seed, Scope scope) {
@@ -152,12 +155,11 @@ final class Fuzzer {
   }
 
   String get(String address, String uri) {
-    long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
-    HttpResponse<String> response = http.exchange("GET", address, uri, "");
-    while (response.statusCode() == 503 && System.nanoTime() < deadline) {
-      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
-      response = http.exchange("GET", address, uri, "");
-    }
+    HttpResponse<String> response =
+        retrying(uri)
+            .until(
+                () -> http.exchange("GET", address, uri, ""),
+                received -> received.statusCode() != 503);
     assertThat(response.statusCode()).as("%s: %s", uri, response.body()).isEqualTo(200);
     return response.body();
   }

@@ -26,9 +26,9 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -210,18 +210,10 @@ final class Variables {
   private Message call(String method, String node, String message) {
     Seed seed = fuzzer.seed(method);
     List<Message> request = fuzzer.rpc().parse(seed, List.of(expand(message)));
-    long deadline = System.nanoTime() + Fuzzer.RETRY_TIMEOUT.toNanos();
-    while (true) {
-      try {
-        return fuzzer.rpc().call(seed, address(node), request).get(0);
-      } catch (CompletionException failure) {
-        // On a busy machine a leader's lease can expire briefly.
-        if (System.nanoTime() > deadline) {
-          throw failure;
-        }
-        LockSupport.parkNanos(Fuzzer.RETRY_PAUSE.toNanos());
-      }
-    }
+    // On a busy machine a leader's lease can expire briefly.
+    return Fuzzer.retrying(method)
+        .ignoreExceptionsInstanceOf(CompletionException.class)
+        .until(() -> fuzzer.rpc().call(seed, address(node), request).get(0), Objects::nonNull);
   }
 
   private PdRegion region(String node) {
@@ -254,14 +246,12 @@ final class Variables {
   }
 
   private PdRegion regionAt(String key) {
-    Optional<PdRegion> found = Optional.empty();
-    long deadline = System.nanoTime() + Fuzzer.RETRY_TIMEOUT.toNanos();
     // Retry, because the placement driver may have no region for the key until both halves of a
     // split have been reported.
-    while (found.isEmpty() && System.nanoTime() < deadline) {
-      found = client.await(client.placement().region(Bytes.ofUtf8(key)));
-    }
-    return found.orElseThrow();
+    return Fuzzer.retrying("the region of " + key)
+        .until(
+            () -> client.await(client.placement().region(Bytes.ofUtf8(key))), Optional::isPresent)
+        .orElseThrow();
   }
 
   private Peer leader(String node) {

@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,8 +27,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,7 +87,7 @@ class HostileClientsTest {
     for (Socket socket : sockets) {
       socket.close();
     }
-    await(() -> budget.bytes() == 0 && budget.connections() <= 1);
+    await("the connections to close").until(() -> budget.bytes() == 0 && budget.connections() <= 1);
     client.close();
     server.close(Duration.ZERO);
   }
@@ -103,7 +102,7 @@ class HostileClientsTest {
       upload(startCall(), Arrays.copyOf(message, message.length - missingBytes));
     }
 
-    await(() -> budget.evictions() >= 9);
+    await("evictions").until(() -> budget.evictions() >= 9);
     assertThat(budget.bytes()).isLessThanOrEqualTo(32 * MIB);
     assertServes();
   }
@@ -114,7 +113,7 @@ class HostileClientsTest {
       frame(startCall(), DATA, 1, 1, new byte[5]);
     }
 
-    await(() -> budget.evictions() >= 4);
+    await("evictions").until(() -> budget.evictions() >= 4);
     // Only the age of its backlog distinguishes a stalled reader from a large request.
     nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     assertServes();
@@ -126,7 +125,7 @@ class HostileClientsTest {
       connect(server).getOutputStream().write("GET /a HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
     }
 
-    await(() -> budget.evictions() == 3);
+    await("evictions").until(() -> budget.evictions() == 3);
     assertServes();
   }
 
@@ -136,7 +135,7 @@ class HostileClientsTest {
     for (int i = 0; i < 40; i++) {
       connect(server);
     }
-    await(() -> budget.evictions() == 41 - 16);
+    await("evictions").until(() -> budget.evictions() == 41 - 16);
 
     assertServes();
     assertThat(budget.evictions()).as("the client has not reconnected").isEqualTo(41 - 16);
@@ -238,14 +237,5 @@ class HostileClientsTest {
     ByteBuffer frame = ByteBuffer.allocate(9 + payload.length);
     frame.putInt(payload.length << 8 | type).put((byte) flags).putInt(stream).put(payload);
     socket.getOutputStream().write(frame.array());
-  }
-
-  private void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.currentThread().isInterrupted())
-          .as("timeout after %d evictions, with %d bytes", budget.evictions(), budget.bytes())
-          .isFalse();
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultEventExecutor;
@@ -81,14 +82,10 @@ class IoThreadTest {
     executor.submit(task).get(5, TimeUnit.SECONDS);
   }
 
-  private List<String> doneAfter(int count) throws Exception {
-    long end = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-    while (System.nanoTime() < end) {
-      List<String> now = executor.submit(() -> List.copyOf(done)).get(5, TimeUnit.SECONDS);
-      if (now.size() >= count) {
-        return now;
-      }
-    }
-    return executor.submit(() -> List.copyOf(done)).get(5, TimeUnit.SECONDS);
+  private List<String> doneAfter(int count) {
+    return await(count + " completed tasks", Duration.ofSeconds(5))
+        .until(
+            () -> executor.submit(() -> List.copyOf(done)).get(5, TimeUnit.SECONDS),
+            tasks -> tasks.size() >= count);
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.rpc.grpc;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,6 +27,7 @@ import io.arrowraft.runtime.security.CertificateNames;
 import io.arrowraft.runtime.security.Role;
 import io.arrowraft.runtime.security.SecurityOptions;
 import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.testkit.ChildJvm;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -37,14 +39,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,7 +125,7 @@ class TlsTest {
           changing.authority(),
           Files.readString(changing.authority())
               + Files.readString(changing.certificate(Role.MEMBER)));
-      await(
+      awaitAccepted(
           () -> {
             if (daysLeft.applyAsDouble("node") > 1) {
               throw new RpcException(RpcStatus.UNAVAILABLE, "The files have not been reloaded.");
@@ -221,7 +221,7 @@ class TlsTest {
       assertThatThrownBy(() -> call(later, FOR_CLIENTS, request)).isInstanceOf(RpcException.class);
 
       copy(others, mine);
-      await(() -> call(later, FOR_CLIENTS, request));
+      awaitAccepted(() -> call(later, FOR_CLIENTS, request));
       call(before, FOR_CLIENTS, request);
       // The server now uses the new CA, so it rejects new connections with the old certificates.
       assertThatThrownBy(() -> call(certificates.options(Role.CLIENT), FOR_CLIENTS, request))
@@ -253,12 +253,11 @@ class TlsTest {
   private static void replaceMemberCertificate(LocalCertificates files, String start)
       throws Exception {
     Path store = files.authority().resolveSibling("replacement.p12");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of("-genkeypair", "-alias", "a", "-dname", "CN=member", "-keyalg", "EC"));
-    command.addAll(List.of("-startdate", start, "-validity", "1"));
-    command.addAll(List.of("-storepass", "secret", "-keystore", store.toString()));
-    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    ChildJvm.tool("keytool")
+        .withArguments("-genkeypair", "-alias", "a", "-dname", "CN=member", "-keyalg", "EC")
+        .withArguments("-startdate", start, "-validity", "1")
+        .run("-storepass", "secret", "-keystore", store)
+        .success();
     KeyStore keys = KeyStore.getInstance(store.toFile(), "secret".toCharArray());
     writePem(
         files.key(Role.MEMBER),
@@ -324,19 +323,15 @@ class TlsTest {
     }
   }
 
-  private static void await(Runnable success) {
-    long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (true) {
-      try {
-        success.run();
-        return;
-      } catch (RpcException notYet) {
-        if (System.nanoTime() > end) {
-          throw notYet;
-        }
-        LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-      }
-    }
+  private static void awaitAccepted(Runnable success) {
+    await("an accepted call", Duration.ofSeconds(20))
+        .pollInterval(Duration.ofMillis(50))
+        .ignoreExceptionsInstanceOf(RpcException.class)
+        .until(
+            () -> {
+              success.run();
+              return true;
+            });
   }
 
   private static void copy(Path from, Path to) throws IOException {

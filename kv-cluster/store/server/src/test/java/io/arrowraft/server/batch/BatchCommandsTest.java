@@ -4,6 +4,7 @@ import static io.arrowraft.server.fakes.TikvFixture.context;
 import static io.arrowraft.server.fakes.TikvFixture.prewrite;
 import static io.arrowraft.server.fakes.TikvFixture.put;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.proto.kvrpcpb.BatchRollbackRequest;
@@ -154,9 +155,7 @@ class BatchCommandsTest {
                     .setStartVersion(5)
                     .addKeys(utf8("k"))));
     send(2, request().setPrewrite(prewrite(10, "k", put("k", "v"))));
-    while (store.regions().heldWrites() == 0) {
-      Thread.onSpinWait();
-    }
+    await("a pending write").until(() -> store.regions().heldWrites() > 0);
     stream.onError(new RpcException(RpcStatus.CANCELLED, "gone"));
     store.regions().applyHeld();
     assertThat(store.prewriteNow(20, "k", put("k", "w")).getErrorsList())

@@ -2,6 +2,7 @@ package io.arrowraft.server.gc;
 
 import static io.arrowraft.server.fakes.TikvFixture.prewrite;
 import static io.arrowraft.server.fakes.TikvFixture.put;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,9 +71,7 @@ class GcLockResolverTest {
             TikvGrpc.getKvPrewriteMethod(),
             prewrite(10, "a", put("a", "1")).setUseAsyncCommit(true).build(),
             new TestCall());
-    while (store.regions().heldWrites() == 0) {
-      Thread.onSpinWait();
-    }
+    await("a pending write").until(() -> store.regions().heldWrites() > 0);
 
     assertThatThrownBy(() -> sweep().join())
         .isInstanceOf(RegionErrorException.class)

@@ -1,5 +1,6 @@
 package io.arrowraft.server.peer;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,7 +45,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -127,7 +127,7 @@ class DiskCorruptionTest {
     }
 
     private void put(long regionId, String key, byte[] value) {
-      await("a leader", () -> view(regionId).map(RegionView::isLeader).orElse(false));
+      awaitWithoutFault("a leader", () -> view(regionId).map(RegionView::isLeader).orElse(false));
       RegionView view = view(regionId).orElseThrow();
       get(
           regions
@@ -180,7 +180,8 @@ class DiskCorruptionTest {
     flipBit(root.resolve("data"));
 
     open();
-    await("both replicas serving", () -> store.view(1).isPresent() && store.view(2).isPresent());
+    awaitWithoutFault(
+        "both replicas serving", () -> store.view(1).isPresent() && store.view(2).isPresent());
     assertThatThrownBy(() -> store.hash(1)).hasCauseInstanceOf(RegionErrorException.class);
 
     assertPermanentlyDisabled();
@@ -228,7 +229,7 @@ class DiskCorruptionTest {
     store = new RunningRegions();
     store.regions.start();
 
-    assertThatThrownBy(() -> await("a replica", () -> store.view(1).isPresent()))
+    assertThatThrownBy(() -> awaitWithoutFault("a replica", () -> store.view(1).isPresent()))
         .hasStackTraceContaining("The only replica of region 1 has data that cannot be read");
     store.end();
     store = null;
@@ -277,12 +278,12 @@ class DiskCorruptionTest {
   }
 
   private void assertPermanentlyDisabled() {
-    await("the replica disabled", () -> isDisabled(1));
+    awaitWithoutFault("the replica disabled", () -> isDisabled(1));
     store.put(2, "y", intactValue);
     assertThat(store.hash(2).keys()).isEqualTo(2);
     store.stop();
     open();
-    await("the replica disabled after the restart", () -> isDisabled(1));
+    awaitWithoutFault("the replica disabled after the restart", () -> isDisabled(1));
     store.put(2, "x", intactValue);
     assertThat(isDisabled(2)).isFalse();
   }
@@ -390,17 +391,16 @@ class DiskCorruptionTest {
     return -1;
   }
 
-  private void await(String what, BooleanSupplier condition) {
-    long end = SystemTime.INSTANCE.nanos() + Duration.ofSeconds(30).toNanos();
-    while (!condition.getAsBoolean()) {
-      if (fault.get() != null) {
-        throw new AssertionError("the store stopped", fault.get());
-      }
-      if (SystemTime.INSTANCE.nanos() > end) {
-        throw new AssertionError("Timed out after 30 s waiting for: " + what);
-      }
-      LockSupport.parkNanos(2_000_000);
-    }
+  private void awaitWithoutFault(String what, BooleanSupplier condition) {
+    await(what, Duration.ofSeconds(30))
+        .until(
+            () -> {
+              boolean holds = condition.getAsBoolean();
+              if (!holds && fault.get() != null) {
+                throw new AssertionError("The store stopped", fault.get());
+              }
+              return holds;
+            });
   }
 
   private static <T> T get(CompletionStage<T> stage) {

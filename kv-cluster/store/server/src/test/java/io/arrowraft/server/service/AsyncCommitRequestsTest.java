@@ -4,6 +4,7 @@ import static io.arrowraft.server.fakes.TikvFixture.context;
 import static io.arrowraft.server.fakes.TikvFixture.prewrite;
 import static io.arrowraft.server.fakes.TikvFixture.put;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Bytes;
@@ -22,6 +23,7 @@ import io.arrowraft.proto.kvrpcpb.ScanLockRequest;
 import io.arrowraft.proto.tikvpb.TikvGrpc;
 import io.arrowraft.server.fakes.TestCall;
 import io.arrowraft.server.fakes.TikvFixture;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests async commit and one-phase commit from the client's point of view. */
 class AsyncCommitRequestsTest {
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
   private static final long EXPIRED = 50_000L << 18;
 
   private final TikvFixture store = new TikvFixture();
@@ -105,7 +108,7 @@ class AsyncCommitRequestsTest {
   void memoryLockBlocksReadsBeforeWriteIsApplied() throws Exception {
     store.regions().holdWrites();
     CompletableFuture<PrewriteResponse> prewrite = start(onePhase(10, "a"));
-    await(() -> store.regions().heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> store.regions().heldWrites() == 1);
 
     assertThat(store.get("a", 1_000).getError().getLocked().getLockVersion()).isEqualTo(10);
     assertThat(store.get("a", 9).getNotFound()).isTrue();
@@ -132,7 +135,7 @@ class AsyncCommitRequestsTest {
   void releasesMemoryLockWhenWriteFails() throws Exception {
     store.regions().holdWrites();
     CompletableFuture<PrewriteResponse> prewrite = start(async(10, "a"));
-    await(() -> store.regions().heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> store.regions().heldWrites() == 1);
     store.regions().loseLeadership();
     store.regions().regainLeadership();
     store.regions().applyHeld();
@@ -292,13 +295,5 @@ class AsyncCommitRequestsTest {
 
   private static Bytes bytes() {
     return Bytes.EMPTY;
-  }
-
-  private static void await(java.util.function.BooleanSupplier condition) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).isLessThan(end);
-      Thread.onSpinWait();
-    }
   }
 }

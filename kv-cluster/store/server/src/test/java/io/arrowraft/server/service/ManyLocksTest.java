@@ -4,6 +4,7 @@ import static io.arrowraft.server.fakes.TikvFixture.context;
 import static io.arrowraft.server.fakes.TikvFixture.prewrite;
 import static io.arrowraft.server.fakes.TikvFixture.put;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Timestamps;
@@ -51,9 +52,7 @@ class ManyLocksTest {
     TestCall impatient = new TestCall();
     CompletableFuture<ResolveLockResponse> first =
         store.start(TikvGrpc.getKvResolveLockMethod(), request, impatient);
-    while (store.regions().heldWrites() == 0) {
-      Thread.onSpinWait();
-    }
+    await("a pending write").until(() -> store.regions().heldWrites() > 0);
     impatient.cancel();
     CompletableFuture<ResolveLockResponse> second =
         store.start(TikvGrpc.getKvResolveLockMethod(), request, new TestCall());

@@ -3,8 +3,8 @@ package io.arrowraft.server.service;
 import static io.arrowraft.server.fakes.TikvFixture.context;
 import static io.arrowraft.server.fakes.TikvFixture.put;
 import static io.arrowraft.server.fakes.TikvFixture.utf8;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Memcomparable;
@@ -430,13 +430,7 @@ class PessimisticRequestsTest {
   }
 
   private void awaitWaiters(int count) {
-    assertTimeoutPreemptively(
-        Duration.ofSeconds(20),
-        () -> {
-          while (waiters() != count) {
-            Thread.onSpinWait();
-          }
-        });
+    await(count + " waiters", Duration.ofSeconds(20)).until(() -> waiters() == count);
   }
 
   private int waiters() {

@@ -1,5 +1,6 @@
 package io.arrowraft.server.store;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -19,7 +20,6 @@ import io.arrowraft.storage.memory.MemoryEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,11 +47,9 @@ class BackPressureTest {
             0,
             (component, cause) -> fault.compareAndSet(null, cause));
     RunningStore.get(store.node.start());
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (store.node.regions().regions().isEmpty() && System.nanoTime() < end) {
-      Thread.onSpinWait();
-    }
-    await(() -> put("warm-up"), error -> error.getMessage().isEmpty());
+    await("the first region", TIMEOUT).until(() -> !store.node.regions().regions().isEmpty());
+    await("an accepted write", Duration.ofSeconds(20))
+        .until(() -> put("warm-up"), error -> error.getMessage().isEmpty());
   }
 
   @AfterEach
@@ -64,14 +62,17 @@ class BackPressureTest {
   @Test
   void rejectsPutsWithBackoffUntilEnginePressureDrops() {
     data.simulatePressure(new EnginePressure(36, 0, 0, false));
-    Error busy = await(() -> put("a"), Error::hasServerIsBusy);
+    Error busy =
+        await("a rejected write", Duration.ofSeconds(20))
+            .until(() -> put("a"), Error::hasServerIsBusy);
 
     assertThat(busy.getServerIsBusy().getReason()).contains("level-0 files: 36");
     assertThat(busy.getServerIsBusy().getBackoffMs()).isPositive();
     assertThat(delete("a").getMessage()).as("deletes are still accepted").isEmpty();
 
     data.simulatePressure(EnginePressure.NONE);
-    await(() -> put("a"), error -> error.getMessage().isEmpty());
+    await("an accepted write", Duration.ofSeconds(20))
+        .until(() -> put("a"), error -> error.getMessage().isEmpty());
   }
 
   @Test
@@ -118,20 +119,5 @@ class BackPressureTest {
         .setRegionEpoch(view.region().getRegionEpoch())
         .setPeer(view.peer())
         .build();
-  }
-
-  private interface Attempt {
-    Error make();
-  }
-
-  private static Error await(Attempt attempt, Predicate<Error> wanted) {
-    long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    Error last = attempt.make();
-    while (!wanted.test(last)) {
-      assertThat(System.nanoTime()).as("last response: %s", last).isLessThan(end);
-      Thread.onSpinWait();
-      last = attempt.make();
-    }
-    return last;
   }
 }

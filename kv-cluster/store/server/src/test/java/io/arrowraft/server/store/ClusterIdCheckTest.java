@@ -1,7 +1,9 @@
 package io.arrowraft.server.store;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.arrowraft.proto.errorpb.Error;
 import io.arrowraft.proto.grants.GrantsGrpc;
@@ -31,8 +33,8 @@ import io.arrowraft.storage.engine.WriteBatch;
 import io.arrowraft.storage.memory.MemoryEngine;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,15 +70,13 @@ class ClusterIdCheckTest {
    * learns that all nodes send the id.
    */
   private void awaitClusterIdRequired() {
-    long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     try (GrpcRpcClient network = new GrpcRpcClient("border", GrpcTransportOptions.defaults())) {
-      while (System.nanoTime() < end) {
-        list(network);
-        LockSupport.parkNanos(1_000_000);
-      }
-      throw new AssertionError("The store still accepts calls without a cluster id after 30 s");
-    } catch (CompletionException rejected) {
-      assertThat(rejected).hasMessageContaining("sent no cluster ID");
+      Throwable rejected =
+          await("a rejected call", Duration.ofSeconds(30))
+              .until(() -> catchThrowable(() -> list(network)), Objects::nonNull);
+      assertThat(rejected)
+          .isInstanceOf(CompletionException.class)
+          .hasMessageContaining("sent no cluster ID");
     }
   }
 

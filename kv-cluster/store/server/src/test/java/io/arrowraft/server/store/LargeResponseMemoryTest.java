@@ -1,5 +1,6 @@
 package io.arrowraft.server.store;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,7 +57,8 @@ class LargeResponseMemoryTest {
     RunningStore.get(store.node.start());
     flow = store.node.services().flow();
     flow.reconfigure(flow.limits().withMemoryBytesMax(MEMORY_BYTES));
-    await(() -> store.node.regions().regions().stream().anyMatch(RegionView::isLeader));
+    await("a leader", TIMEOUT)
+        .until(() -> store.node.regions().regions().stream().anyMatch(RegionView::isLeader));
     for (int i = 0; i < VALUES; i++) {
       assertThat(put(i, VALUE_BYTES).hasRegionError()).isFalse();
     }
@@ -102,7 +103,7 @@ class LargeResponseMemoryTest {
     assertThat(succeeded).isPositive();
     assertThat(region().isLeader()).isTrue();
     assertThat(region().term()).isEqualTo(term);
-    await(() -> flow.memory().usedBytes() == 0);
+    await("the memory to be released", TIMEOUT).until(() -> flow.memory().usedBytes() == 0);
   }
 
   @Test
@@ -114,13 +115,13 @@ class LargeResponseMemoryTest {
             scan(),
             Duration.ofMillis(5));
     assertThat(late.toCompletableFuture().handle((result, failure) -> true).join()).isTrue();
-    await(() -> flow.memory().usedBytes() == 0);
+    await("the memory to be released", TIMEOUT).until(() -> flow.memory().usedBytes() == 0);
 
     GrpcRpcClient leaving = new GrpcRpcClient("leaving", GrpcTransportOptions.defaults());
     leaving.call(store.node.address(), RpcMethods.of(TikvGrpc.getRawScanMethod()), scan(), TIMEOUT);
-    await(() -> flow.memory().usedBytes() > 0);
+    await("a memory reservation", TIMEOUT).until(() -> flow.memory().usedBytes() > 0);
     leaving.close();
-    await(() -> flow.memory().usedBytes() == 0);
+    await("the memory to be released", TIMEOUT).until(() -> flow.memory().usedBytes() == 0);
   }
 
   @Test
@@ -153,12 +154,12 @@ class LargeResponseMemoryTest {
             .build());
     // The client is not reading, so data beyond the flow control window stays buffered in the
     // store.
-    await(() -> flow.memory().usedBytes() >= RESPONSE_BYTES);
+    await("a memory reservation", TIMEOUT).until(() -> flow.memory().usedBytes() >= RESPONSE_BYTES);
 
     stream.request(1);
     assertThat(RunningStore.get(responses.get(0)).getResponses(0).getRawScan().getKvsCount())
         .isEqualTo(VALUES);
-    await(() -> flow.memory().usedBytes() == 0);
+    await("the memory to be released", TIMEOUT).until(() -> flow.memory().usedBytes() == 0);
     stream.complete();
   }
 
@@ -189,13 +190,5 @@ class LargeResponseMemoryTest {
         .setRegionEpoch(region().region().getRegionEpoch())
         .setPeer(region().peer())
         .build();
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("the condition is met in time").isLessThan(end);
-      Thread.onSpinWait();
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.arrowraft.server.store;
 
 import static io.arrowraft.server.store.RunningStore.get;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -40,8 +41,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,12 +74,10 @@ class StoreGarbageTest {
     List<Region> parts = get(leader.node.regions().split(leader.request(right), List.of(middle)));
     left = parts.get(0).getId();
     right = parts.get(1).getId();
-    await(
-        "heartbeats of both regions",
-        () -> pd.report(left).isPresent() && pd.report(right).isPresent());
-    await(
-        "the report of the right half",
-        () -> !pd.report(right).orElseThrow().getRegion().getStartKey().isEmpty());
+    await("heartbeats of both regions")
+        .until(() -> pd.report(left).isPresent() && pd.report(right).isPresent());
+    await("the report of the right half")
+        .until(() -> !pd.report(right).orElseThrow().getRegion().getStartKey().isEmpty());
   }
 
   @AfterEach
@@ -103,14 +100,15 @@ class StoreGarbageTest {
 
     setGcTarget(ts(500_000));
 
-    await("both ranges", () -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
+    await("both ranges")
+        .until(() -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
     assertThat(read("z", ts(600_000)).getValue()).isEqualTo(utf8("z1000"));
     assertThat(read("z", ts(1_999)).getNotFound()).isTrue();
     for (String rolledBack : List.of("y", "x", "c", "q")) {
       assertThat(read(rolledBack, ts(600_000)).getNotFound()).as(rolledBack).isTrue();
     }
     for (RunningStore store : running) {
-      await("no lock anywhere", () -> count(store, ColumnFamily.LOCK) == 0);
+      await("no lock anywhere").until(() -> count(store, ColumnFamily.LOCK) == 0);
     }
   }
 
@@ -127,7 +125,8 @@ class StoreGarbageTest {
 
     setGcTarget(ts(500_000));
 
-    await("both ranges", () -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
+    await("both ranges")
+        .until(() -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
     assertThat(read("a", Timestamps.MAX).getValue()).isEqualTo(utf8("a1000"));
     assertThat(read("z", Timestamps.MAX).getValue()).isEqualTo(utf8("z1000"));
     assertThat(read("b", Timestamps.MAX).getNotFound()).isTrue();
@@ -138,7 +137,7 @@ class StoreGarbageTest {
   void raisesMaxTimestampToGcTargetBeforeReportingLocksResolved() {
     long target = ts(500_000);
     setGcTarget(target);
-    await("both ranges", () -> resolvedTs(left) == target && resolvedTs(right) == target);
+    await("both ranges").until(() -> resolvedTs(left) == target && resolvedTs(right) == target);
 
     for (String key : List.of("a", "z")) {
       assertThat(leaderOf(key).node.services().memoryLocks().maxTimestamp())
@@ -153,7 +152,7 @@ class StoreGarbageTest {
 
     setGcTarget(ts(500_000));
 
-    await("both ranges", () -> resolvedTs(left) > 0 && resolvedTs(right) > 0);
+    await("both ranges").until(() -> resolvedTs(left) > 0 && resolvedTs(right) > 0);
     assertThat(resolvedTs(left)).isEqualTo(ts(400_000) - 1);
     assertThat(resolvedTs(right)).isEqualTo(ts(400_000) - 1);
     assertThat(leader(left).data.get(ColumnFamily.LOCK, Memcomparable.encode(Bytes.ofUtf8("a"))))
@@ -161,7 +160,8 @@ class StoreGarbageTest {
 
     commit("a", ts(400_000), ts(700_000));
     commit("z", ts(400_000), ts(700_000));
-    await("both ranges", () -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
+    await("both ranges")
+        .until(() -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
   }
 
   @Test
@@ -170,7 +170,8 @@ class StoreGarbageTest {
 
     setProgress(GcProgress.newBuilder().setTarget(ts(500_000)).setEndBefore(ts(400_001)).build());
 
-    await("both ranges", () -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
+    await("both ranges")
+        .until(() -> resolvedTs(left) == ts(500_000) && resolvedTs(right) == ts(500_000));
     assertThat(read("a", ts(600_000)).getNotFound()).isTrue();
     assertThat(read("z", ts(600_000)).getNotFound()).isTrue();
   }
@@ -185,16 +186,18 @@ class StoreGarbageTest {
 
     collect(ts(800_000));
 
-    await("a first removal", () -> count(leader(left), ColumnFamily.WRITE) < 121);
+    await("a first removal").until(() -> count(leader(left), ColumnFamily.WRITE) < 121);
     transfer(left);
-    await("one version of each key", () -> each(store -> count(store, ColumnFamily.WRITE) == 2));
+    await("one version of each key")
+        .until(() -> each(store -> count(store, ColumnFamily.WRITE) == 2));
     assertThat(read("a", ts(800_000)).getValue()).isEqualTo(utf8(kept));
     assertThat(read("z", ts(800_000)).getValue()).isEqualTo(utf8("z1000"));
     assertSafePointPassed(read("a", ts(799_999)));
-    await("equal replicas", () -> hashes(left).size() == 1 && hashes(right).size() == 1);
-    await(
-        "the count of garbage",
-        () -> leader(left).node.regions().region(left).orElseThrow().garbage() == 0);
+    await("equal replicas")
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> hashes(left).size() == 1 && hashes(right).size() == 1);
+    await("the count of garbage")
+        .until(() -> leader(left).node.regions().region(left).orElseThrow().garbage() == 0);
 
     setProgress(GcProgress.getDefaultInstance());
     for (RunningStore store : List.copyOf(running)) {
@@ -222,7 +225,7 @@ class StoreGarbageTest {
                 new CollectStep(ts(5_000), Long.MAX_VALUE, List.of(), 0)));
 
     for (RunningStore store : running) {
-      await("the safe point", () -> store.node.regions().safePoint() == ts(5_000));
+      await("the safe point").until(() -> store.node.regions().safePoint() == ts(5_000));
     }
     transfer(left);
     assertSafePointPassed(read("a", ts(4_999)));
@@ -249,7 +252,7 @@ class StoreGarbageTest {
     assertSafePointPassed(read("a", ts(3_999)));
     assertThat(read("a", ts(4_000)).getNotFound()).isTrue();
     for (RunningStore store : running) {
-      await("the safe point", () -> store.node.regions().safePoint() == ts(4_000));
+      await("the safe point").until(() -> store.node.regions().safePoint() == ts(4_000));
     }
   }
 
@@ -274,7 +277,9 @@ class StoreGarbageTest {
       assertThat(read("l", ts(900_000)).getNotFound()).isTrue();
       assertThat(read("z", ts(900_000)).getNotFound()).isTrue();
     }
-    await("equal replicas", () -> hashes(left).size() == 1 && hashes(right).size() == 1);
+    await("equal replicas")
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> hashes(left).size() == 1 && hashes(right).size() == 1);
   }
 
   // Placement driver helpers.
@@ -367,20 +372,21 @@ class StoreGarbageTest {
 
   private GetResponse read(String key, long version) {
     AtomicReference<GetResponse> result = new AtomicReference<>();
-    await(
-        "a leader that reads " + key,
-        () -> {
-          result.set(
-              leaderOf(key)
-                  .call(
-                      TikvGrpc.getKvGetMethod(),
-                      GetRequest.newBuilder()
-                          .setContext(context(key))
-                          .setKey(utf8(key))
-                          .setVersion(version)
-                          .build()));
-          return !result.get().hasRegionError();
-        });
+    await("a leader that reads " + key)
+        .pollInterval(Duration.ofMillis(20))
+        .until(
+            () -> {
+              result.set(
+                  leaderOf(key)
+                      .call(
+                          TikvGrpc.getKvGetMethod(),
+                          GetRequest.newBuilder()
+                              .setContext(context(key))
+                              .setKey(utf8(key))
+                              .setVersion(version)
+                              .build()));
+              return !result.get().hasRegionError();
+            });
     return result.get();
   }
 
@@ -455,16 +461,17 @@ class StoreGarbageTest {
             .filter(peer -> peer.getStoreId() != from.node.storeId())
             .findFirst()
             .orElseThrow();
-    await(
-        "another leader",
-        () -> {
-          pd.sendCommand(
-              RegionHeartbeatResponse.newBuilder()
-                  .setRegionId(regionId)
-                  .setTransferLeader(TransferLeader.newBuilder().setPeer(to))
-                  .build());
-          return !from.leads(regionId) && findLeader(regionId).isPresent();
-        });
+    await("another leader")
+        .pollInterval(Duration.ofMillis(20))
+        .until(
+            () -> {
+              pd.sendCommand(
+                  RegionHeartbeatResponse.newBuilder()
+                      .setRegionId(regionId)
+                      .setTransferLeader(TransferLeader.newBuilder().setPeer(to))
+                      .build());
+              return !from.leads(regionId) && findLeader(regionId).isPresent();
+            });
   }
 
   private void replicate(long regionId) {
@@ -480,12 +487,13 @@ class StoreGarbageTest {
               .setChangePeer(
                   ChangePeer.newBuilder().setPeer(peer).setChangeType(ConfChangeType.AddNode))
               .build();
-      await(
-          "a replica on store " + store.node.storeId(),
-          () -> {
-            pd.sendCommand(command);
-            return store.node.regions().region(regionId).isPresent();
-          });
+      await("a replica on store " + store.node.storeId())
+          .pollInterval(Duration.ofMillis(20))
+          .until(
+              () -> {
+                pd.sendCommand(command);
+                return store.node.regions().region(regionId).isPresent();
+              });
     }
   }
 
@@ -503,15 +511,7 @@ class StoreGarbageTest {
   }
 
   private RunningStore leader(long regionId) {
-    await("a leader of region " + regionId, () -> findLeader(regionId).isPresent());
+    await("a leader of region " + regionId).until(() -> findLeader(regionId).isPresent());
     return findLeader(regionId).orElseThrow();
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long until = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - until).as("waiting for %s", what).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-    }
   }
 }

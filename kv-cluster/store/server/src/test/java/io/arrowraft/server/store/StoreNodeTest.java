@@ -1,6 +1,7 @@
 package io.arrowraft.server.store;
 
 import static io.arrowraft.server.store.RunningStore.get;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,6 @@ import io.arrowraft.proto.pdpb.RegionHeartbeatResponse;
 import io.arrowraft.proto.store.CheckConsistencyResponse;
 import io.arrowraft.runtime.Async;
 import io.arrowraft.runtime.rpc.RpcException;
-import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.server.apply.RegionFixture;
 import io.arrowraft.server.peer.TestPd;
 import io.arrowraft.server.region.RegionErrorException;
@@ -32,7 +32,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,13 +58,13 @@ class StoreNodeTest {
         .isEqualTo(running.get(1).node.address());
     assertThat(running).extracting(store -> store.node.storeId()).doesNotHaveDuplicates();
     leader(first.getId());
-    await("store reports", () -> pd.storeReports().size() >= 3);
+    awaitWithoutFault("store reports", () -> pd.storeReports().size() >= 3);
   }
 
   @Test
   void reportsDiskCapacityAndFreeSpaceToPd() {
     start(1);
-    await("a store report", () -> !pd.storeReports().isEmpty());
+    awaitWithoutFault("a store report", () -> !pd.storeReports().isEmpty());
     assertThat(pd.storeReports().get(0).getCapacity())
         .isEqualTo(RunningStore.DISK_SPACE.capacityBytes());
     assertThat(pd.storeReports().get(0).getAvailable())
@@ -162,7 +161,7 @@ class StoreNodeTest {
     RunningStore back = restart(follower);
     put(regionId, "c", "3");
 
-    await("equal replicas", () -> hashes(regionId).size() == 1);
+    awaitWithoutFault("equal replicas", () -> hashes(regionId).size() == 1);
     assertThat(back.data.get(ColumnFamily.RAW, RegionFixture.bytes("c"))).isNotNull();
     RunningStore leader = leader(regionId);
     try (RegionSnapshot snapshot = get(leader.node.regions().snapshot(leader.request(regionId)))) {
@@ -190,7 +189,8 @@ class StoreNodeTest {
       put(parts.get(i).getId(), String.format("key-%02d", i), "value");
     }
     for (Region part : parts) {
-      await("equal replicas of " + part.getId(), () -> hashes(part.getId()).size() == 1);
+      awaitWithoutFault(
+          "equal replicas of " + part.getId(), () -> hashes(part.getId()).size() == 1);
     }
     Set<String> after = storeThreads();
     assertThat(after).isEqualTo(before);
@@ -203,7 +203,7 @@ class StoreNodeTest {
     long region = pd.firstRegion().orElseThrow().getId();
     replicate(region);
     put(region, "k", "v");
-    await("equal replicas", () -> hashes(region).size() == 1);
+    awaitWithoutFault("equal replicas", () -> hashes(region).size() == 1);
 
     CheckConsistencyResponse equal = leader(region).checkConsistency(region);
     assertThat(equal.getVerdict()).isEqualTo("consistent");
@@ -219,7 +219,8 @@ class StoreNodeTest {
     CheckConsistencyResponse found = leader(region).checkConsistency(region);
 
     assertThat(found.getVerdict()).isEqualTo("minority_damaged");
-    await("the corrupt replica stopped", () -> corrupt.node.regions().region(region).isEmpty());
+    awaitWithoutFault(
+        "the corrupt replica stopped", () -> corrupt.node.regions().region(region).isEmpty());
   }
 
   /** Returns the names of the test stores' region, apply and Raft log threads. */
@@ -283,7 +284,7 @@ class StoreNodeTest {
               .setChangePeer(
                   ChangePeer.newBuilder().setPeer(peer).setChangeType(ConfChangeType.AddNode))
               .build();
-      await(
+      awaitWithoutFault(
           "a replica on store " + storeId,
           () -> {
             pd.sendCommand(command);
@@ -310,13 +311,13 @@ class StoreNodeTest {
   }
 
   private RunningStore leader(long regionId) {
-    await("a leader of region " + regionId, () -> findLeader(regionId).isPresent());
+    awaitWithoutFault("a leader of region " + regionId, () -> findLeader(regionId).isPresent());
     return findLeader(regionId).orElseThrow();
   }
 
   /** Writes a key, retrying if the leader or the epoch changes. */
   private void put(long regionId, String key, String value) {
-    await(
+    awaitWithoutFault(
         "a write to region " + regionId,
         () -> {
           RunningStore store = leader(regionId);
@@ -339,16 +340,15 @@ class StoreNodeTest {
         });
   }
 
-  private void await(String what, BooleanSupplier condition) {
-    long end = SystemTime.INSTANCE.nanos() + Duration.ofSeconds(30).toNanos();
-    while (!condition.getAsBoolean()) {
-      if (fault.get() != null) {
-        throw new AssertionError("A node reported a fatal error", fault.get());
-      }
-      if (SystemTime.INSTANCE.nanos() > end) {
-        throw new AssertionError("Timed out after 30 s waiting for: " + what);
-      }
-      LockSupport.parkNanos(2_000_000);
-    }
+  private void awaitWithoutFault(String what, BooleanSupplier condition) {
+    await(what, Duration.ofSeconds(30))
+        .until(
+            () -> {
+              boolean holds = condition.getAsBoolean();
+              if (!holds && fault.get() != null) {
+                throw new AssertionError("A node reported a fatal error", fault.get());
+              }
+              return holds;
+            });
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.server.txn;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WriteSchedulerTest {
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
   private final AtomicReference<Throwable> fault = new AtomicReference<>();
   private final InMemoryRegions regions = new InMemoryRegions();
   private ThreadLoopFactory threads;
@@ -91,7 +93,7 @@ class WriteSchedulerTest {
   void holdsLatchesUntilWriteIsApplied() {
     regions.holdWrites();
     CompletableFuture<Long> first = submit(new Increment("k"));
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     CompletableFuture<Long> second = submit(new Increment("k"));
     assertThat(second).isNotDone();
 
@@ -105,7 +107,7 @@ class WriteSchedulerTest {
   void rejectsWriteWhenTermChangedSinceSnapshot() {
     regions.holdWrites();
     CompletableFuture<Long> first = submit(new Increment("k"));
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     regions.loseLeadership();
     regions.regainLeadership();
     regions.applyHeld();
@@ -187,11 +189,12 @@ class WriteSchedulerTest {
         .isInstanceOfSatisfying(
             RegionErrorException.class,
             rejected -> assertThat(rejected.error().hasServerIsBusy()).isTrue());
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     regions.applyHeld();
     join(first);
     join(second);
-    await(() -> submit(new Increment("k")).handle((v, f) -> f == null).join());
+    await("the command to complete", WAIT_TIMEOUT)
+        .until(() -> submit(new Increment("k")).handle((v, f) -> f == null).join());
   }
 
   @Test
@@ -199,7 +202,7 @@ class WriteSchedulerTest {
     scheduler = scheduler(new SchedulerLimits(100, 16));
     regions.holdWrites();
     CompletableFuture<Long> bulk = submit(new Increment("k"));
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     RegionContext normal = request();
     RegionContext urgent =
         RegionContext.of(
@@ -246,7 +249,7 @@ class WriteSchedulerTest {
   void cancelledCommandStopsWaitingForLatches() {
     regions.holdWrites();
     CompletableFuture<Long> first = submit(new Increment("k"));
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     TestCall call = new TestCall();
     CompletableFuture<Long> second = scheduler.submit(request(), new Increment("k"), call);
     call.cancel();
@@ -301,7 +304,8 @@ class WriteSchedulerTest {
     CompletableFuture<Long> second = one.submit(request(), new Increment("c"), new TestCall());
     CompletableFuture<Long> again = one.submit(request(), new Increment("a"), new TestCall());
     queued.remove(0).run();
-    await(() -> regions.heldWrites() == 1 && !queued.isEmpty());
+    await("pending writes", WAIT_TIMEOUT)
+        .until(() -> regions.heldWrites() == 1 && !queued.isEmpty());
     queued.remove(0).run();
     assertThatThrownBy(() -> join(rejected)).isInstanceOf(RegionErrorException.class);
     assertThat(first).isNotDone();
@@ -328,7 +332,7 @@ class WriteSchedulerTest {
     CompletableFuture<Long> first = one.submit(request(), new Increment("a"), new TestCall());
     CompletableFuture<Long> second = one.submit(request(), new Increment("b"), new TestCall());
     queued.remove(0).run();
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     regions.loseLeadership();
     regions.regainLeadership();
     regions.applyHeld();
@@ -341,13 +345,14 @@ class WriteSchedulerTest {
 
   /** Runs the tasks of a stepped loop as the workers queue them, until the condition holds. */
   private static void runUntil(List<Runnable> queued, BooleanSupplier condition) {
-    await(
-        () -> {
-          if (!queued.isEmpty()) {
-            queued.remove(0).run();
-          }
-          return condition.getAsBoolean();
-        });
+    await("the command to complete", WAIT_TIMEOUT)
+        .until(
+            () -> {
+              if (!queued.isEmpty()) {
+                queued.remove(0).run();
+              }
+              return condition.getAsBoolean();
+            });
   }
 
   /** An event loop that only queues tasks, so that the test can run them one at a time. */
@@ -377,7 +382,7 @@ class WriteSchedulerTest {
   void doesNotRunCommandWhoseDeadlineExpiresWhileWaiting() {
     regions.holdWrites();
     CompletableFuture<Long> first = submit(new Increment("k"));
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     RegionContext hasty = request(Deadline.after(Duration.ofMillis(20), SystemTime.INSTANCE));
     CompletableFuture<Long> second = scheduler.submit(hasty, new Increment("k"), new TestCall());
 
@@ -406,7 +411,7 @@ class WriteSchedulerTest {
   void atomicModePutWaitsForLatches() {
     regions.holdWrites();
     CompletableFuture<Long> first = submit(new Increment("k"));
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     CompletableFuture<Void> put = scheduler.submit(request(), put("k", true), new TestCall());
     assertThat(put).isNotDone();
 
@@ -420,7 +425,7 @@ class WriteSchedulerTest {
     regions.holdWrites();
     CompletableFuture<Void> first = scheduler.submit(request(), put("k", true), new TestCall());
     CompletableFuture<Void> second = scheduler.submit(request(), put("k", true), new TestCall());
-    await(() -> regions.heldWrites() == 2);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 2);
     regions.applyHeld();
     join(first);
     join(second);
@@ -434,7 +439,7 @@ class WriteSchedulerTest {
   void compareAndSwapWaitsForInFlightPut() {
     regions.holdWrites();
     CompletableFuture<Void> put = scheduler.submit(request(), put("k", true), new TestCall());
-    await(() -> regions.heldWrites() == 1);
+    await("pending writes", WAIT_TIMEOUT).until(() -> regions.heldWrites() == 1);
     CompletableFuture<RawCompareAndSwap.Result> swap =
         scheduler.submit(
             request(),
@@ -490,14 +495,6 @@ class WriteSchedulerTest {
       return future.orTimeout(20, TimeUnit.SECONDS).join();
     } catch (CompletionException failed) {
       throw (RuntimeException) Async.cause(failed);
-    }
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).isLessThan(end);
-      Thread.onSpinWait();
     }
   }
 

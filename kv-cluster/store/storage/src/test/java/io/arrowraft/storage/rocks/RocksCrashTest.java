@@ -3,6 +3,7 @@ package io.arrowraft.storage.rocks;
 import static io.arrowraft.storage.engine.ColumnFamily.DEFAULT;
 import static io.arrowraft.storage.engine.ColumnFamily.RAFT;
 import static io.arrowraft.storage.engine.ColumnFamily.WRITE;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -293,17 +295,14 @@ class RocksCrashTest {
         defaults.closeDeadline());
   }
 
-  private static void awaitFlush(Path directory) throws IOException {
-    long end = System.nanoTime() + 10_000_000_000L;
-    while (System.nanoTime() < end) {
-      try (Stream<Path> files = Files.list(directory)) {
-        if (files.anyMatch(file -> file.toString().endsWith(".sst"))) {
-          return;
-        }
-      }
-      Thread.onSpinWait();
-    }
-    throw new AssertionError("No memtable was flushed");
+  private static void awaitFlush(Path directory) {
+    await("a memtable flush", Duration.ofSeconds(10))
+        .until(
+            () -> {
+              try (Stream<Path> files = Files.list(directory)) {
+                return files.anyMatch(file -> file.toString().endsWith(".sst"));
+              }
+            });
   }
 
   private static byte[] key(int i) {

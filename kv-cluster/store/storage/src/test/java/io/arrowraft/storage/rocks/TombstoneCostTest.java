@@ -2,6 +2,7 @@ package io.arrowraft.storage.rocks;
 
 import static io.arrowraft.storage.engine.ColumnFamily.LOCK;
 import static io.arrowraft.storage.engine.ColumnFamily.WRITE;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.keys.Bytes;
@@ -132,11 +133,8 @@ class TombstoneCostTest {
     }
     awaitBackgroundWork();
 
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (stepsOfLockScan() >= LOCKS_TAKEN / 5 && System.nanoTime() < deadline) {
-      Thread.onSpinWait(); // wait for the compaction that the first scan triggers
-    }
-    assertThat(stepsOfLockScan()).isLessThan(LOCKS_TAKEN / 5);
+    await("the compaction that the first scan triggers", TIMEOUT)
+        .untilAsserted(() -> assertThat(stepsOfLockScan()).isLessThan(LOCKS_TAKEN / 5));
   }
 
   /**
@@ -168,11 +166,8 @@ class TombstoneCostTest {
     assertThat(Double.parseDouble(amplification)).isLessThan(8);
   }
 
-  private void awaitBackgroundWork() throws RocksDBException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (hasBackgroundWork() && System.nanoTime() < deadline) {
-      Thread.onSpinWait();
-    }
+  private void awaitBackgroundWork() {
+    await("flushes and compactions", TIMEOUT).until(() -> !hasBackgroundWork());
   }
 
   private boolean hasBackgroundWork() throws RocksDBException {
@@ -209,10 +204,7 @@ class TombstoneCostTest {
                 new DiskOptions.LockCompaction(Duration.ofMillis(1), 60),
                 loops.newLoop("locks"))) {
       assertThat(compaction).isNotNull();
-      long deadline = System.nanoTime() + TIMEOUT.toNanos();
-      while (stepsOfLockScan() > 0 && System.nanoTime() < deadline) {
-        Thread.onSpinWait();
-      }
+      await("the periodic compaction", TIMEOUT).until(() -> stepsOfLockScan() == 0);
     }
     assertThat(stepsOfLockScan()).isZero();
   }

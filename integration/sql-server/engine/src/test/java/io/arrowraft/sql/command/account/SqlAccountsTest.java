@@ -1,5 +1,6 @@
 package io.arrowraft.sql.command.account;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -229,9 +230,7 @@ class SqlAccountsTest {
     try (SqlAccounts other = otherServer(all -> refreshingEvery(all, 10), System::nanoTime)) {
       SqlUser ann = other.authenticate("ann", "old", REMOTE);
       root.run("SET PASSWORD FOR ann = 'new'", "GRANT SELECT ON *.* TO ann");
-      while (!ann.has(Privilege.SELECT, null, null)) {
-        Thread.sleep(5);
-      }
+      await("the grant").until(() -> ann.has(Privilege.SELECT, null, null));
       assertDenied(other, "ann", "old", REMOTE);
       other.authenticate("ann", "new", REMOTE);
     }

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.execute.route;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +16,7 @@ import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the choice of routes and the coprocessor route, none of which starts Spark. */
 class CoprocessorRouteIT {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final int ROWS = 40_000;
 
   private static String namespace;
@@ -238,7 +241,7 @@ class CoprocessorRouteIT {
     closed.next();
     assertThat(SqlFixture.cluster().openPlans()).isPositive();
     closed.close();
-    SqlFixture.await("no open plans", () -> SqlFixture.cluster().openPlans() == 0);
+    await("no open plans", WAIT_TIMEOUT).until(() -> SqlFixture.cluster().openPlans() == 0);
 
     RowStream cancelled = open("SELECT * FROM events");
     cancelled.next();
@@ -246,7 +249,7 @@ class CoprocessorRouteIT {
     assertThatThrownBy(cancelled::next)
         .isInstanceOfSatisfying(
             SqlException.class, e -> assertThat(e.error()).isEqualTo(SqlError.INTERRUPTED));
-    SqlFixture.await("no open plans", () -> SqlFixture.cluster().openPlans() == 0);
+    await("no open plans", WAIT_TIMEOUT).until(() -> SqlFixture.cluster().openPlans() == 0);
   }
 
   @Test

@@ -7,15 +7,17 @@ import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.ChildJvm;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.RunningProgram;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
@@ -35,15 +37,11 @@ class SparkClusterIT {
       List.of("io/arrowraft/", "io/grpc/", "io/perfmark/", "io/micrometer/", "org/LatencyUtils/");
 
   @TempDir Path home;
-  private final List<Process> processes = new ArrayList<>();
+  private final List<RunningProgram> processes = new ArrayList<>();
 
   @AfterEach
   void stopCluster() {
-    for (Process process : processes) {
-      List<ProcessHandle> executors = process.descendants().toList();
-      process.destroyForcibly().onExit().join();
-      executors.forEach(ProcessHandle::destroyForcibly);
-    }
+    processes.forEach(RunningProgram::close);
   }
 
   @Test
@@ -85,34 +83,31 @@ class SparkClusterIT {
   private String startCluster() throws IOException {
     writeClassPathJar(Files.createDirectories(home.resolve("jars")).resolve("spark.jar"));
     Files.createFile(home.resolve("RELEASE"));
-    String port;
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = Integer.toString(free.getLocalPort());
-    }
+    String port = Integer.toString(FreePorts.one());
     String master = "spark://" + LOOPBACK + ":" + port;
     start("master.Master", "--port", port);
     start("worker.Worker", "--cores", "1", "--memory", "512m", master);
     return master;
   }
 
-  private void start(String main, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.startsWith("--add-opens"))
-        .forEach(command::add);
-    command.addAll(
-        List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dspark.master.rest.enabled=false"));
-    command.addAll(List.of("-cp", home.resolve("jars/spark.jar").toString()));
-    command.addAll(
-        List.of("org.apache.spark.deploy." + main, "--host", LOOPBACK, "--webui-port", "0"));
-    command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("SPARK_HOME", home.toString());
-    builder.environment().put("SPARK_SCALA_VERSION", "2.13");
-    builder.environment().put("SPARK_LOCAL_IP", LOOPBACK);
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    processes.add(builder.redirectOutput(new File("target", main + ".log")).start());
+  private void start(String main, String... arguments) {
+    Map<String, String> environment =
+        Map.of(
+            "SPARK_HOME",
+            home.toString(),
+            "SPARK_SCALA_VERSION",
+            "2.13",
+            "SPARK_LOCAL_IP",
+            LOOPBACK,
+            "JAVA_HOME",
+            System.getProperty("java.home"));
+    processes.add(
+        ChildJvm.java("-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dspark.master.rest.enabled=false")
+            .withArguments("-cp", home.resolve("jars/spark.jar"), "org.apache.spark.deploy." + main)
+            .withArguments("--host", LOOPBACK, "--webui-port", "0")
+            .withArguments(List.of(arguments))
+            .withEnvironment(environment)
+            .start());
   }
 
   /** Writes an empty jar whose manifest lists the jars of Spark and its dependencies. */

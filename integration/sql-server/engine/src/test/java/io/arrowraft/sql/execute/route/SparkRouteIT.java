@@ -1,5 +1,6 @@
 package io.arrowraft.sql.execute.route;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the Spark route, on an engine with small limits that allows external access. */
 class SparkRouteIT {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final MeterRegistry METERS = new SimpleMeterRegistry();
   private static final String ENDLESS = "SELECT max(hash(id)) FROM range(1000000000000000)";
 
@@ -164,10 +166,11 @@ class SparkRouteIT {
       running.run("SET arrowraft_route = 'spark'");
       var first =
           CompletableFuture.runAsync(() -> running.fails(SqlError.INTERRUPTED, ENDLESS), threads);
-      SqlFixture.await("a Spark job", () -> activeJobs() > 0 || first.isDone());
+      await("a Spark job", WAIT_TIMEOUT).until(() -> activeJobs() > 0 || first.isDone());
       var second =
           CompletableFuture.runAsync(() -> queued.fails(SqlError.INTERRUPTED, ENDLESS), threads);
-      SqlFixture.await("a queued statement", () -> gauge("queued") == 1 || second.isDone());
+      await("a queued statement", WAIT_TIMEOUT)
+          .until(() -> gauge("queued") == 1 || second.isDone());
 
       session.fails(SqlError.TOO_MANY_STATEMENTS, "SELECT sum(amount) FROM events");
       assertThat(session.rows("SELECT kind FROM events WHERE id = 13")).containsExactly("3");
@@ -176,7 +179,7 @@ class SparkRouteIT {
       second.join();
       running.session().cancel();
       first.join();
-      SqlFixture.await("no Spark job", () -> activeJobs() == 0);
+      await("no Spark job", WAIT_TIMEOUT).until(() -> activeJobs() == 0);
       assertThat(gauge("running") + gauge("queued")).isZero();
     } finally {
       threads.shutdownNow();
@@ -457,6 +460,7 @@ class SparkRouteIT {
     }
     // The endless task must release its core.
     SparkStatusTracker status = SparkContext$.MODULE$.getActive().get().statusTracker();
-    SqlFixture.await("no Spark task", () -> status.getExecutorInfos()[0].numRunningTasks() == 0);
+    await("no Spark task", WAIT_TIMEOUT)
+        .until(() -> status.getExecutorInfos()[0].numRunningTasks() == 0);
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.execute.route;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -22,6 +23,7 @@ import io.arrowraft.table.row.TableKeys;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the collection of statistics, and the requests that planning makes. */
 class StatisticsIT {
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final int ROWS = 70_000;
   private static final String JOIN =
       "SELECT d4.kind, count(*) FROM facts JOIN d0 ON facts.parent = d0.id JOIN d1 ON d0.parent = d1.id JOIN d2 ON d1.parent = d2.id JOIN d3 ON d2.parent = d3.id JOIN d4 ON d3.parent = d4.id WHERE facts.kind < 3 GROUP BY d4.kind";
@@ -87,7 +90,7 @@ class StatisticsIT {
 
   private static void planJoinAndAwaitStatistics() {
     plan(JOIN);
-    SqlFixture.await("statistics", () -> stored("facts").isLarge());
+    await("statistics", WAIT_TIMEOUT).until(() -> stored("facts").isLarge());
   }
 
   @Test
@@ -147,8 +150,8 @@ class StatisticsIT {
     assertThat(RowSizes.of(cluster, table, cluster.regions(rows)).rows()).isEqualTo(3_000);
 
     insert("growing", 3_000, 3_100, 100_000);
-    SqlFixture.await(
-        "a report", () -> RangeSize.reported(cluster.regions(rows)).bytes() > reported + 5_000_000);
+    await("a report", WAIT_TIMEOUT)
+        .until(() -> RangeSize.reported(cluster.regions(rows)).bytes() > reported + 5_000_000);
 
     assertThat(RowSizes.of(cluster, table, cluster.regions(rows)).bytes()).isGreaterThan(5_000_000);
   }
@@ -159,9 +162,8 @@ class StatisticsIT {
     RouteComparison.split(sql, "spread", 1_000);
     RouteComparison.split(sql, "spread", 2_000);
     TableSchema table = schema("spread");
-    SqlFixture.await(
-        "the splits",
-        () -> cluster.regions(List.of(TableKeys.tableRange(table.tableId()))).size() == 3);
+    await("the splits", WAIT_TIMEOUT)
+        .until(() -> cluster.regions(List.of(TableKeys.tableRange(table.tableId()))).size() == 3);
     var connection = SharedClients.instance().to(sql.engine().context().location());
 
     TableStatistics found =

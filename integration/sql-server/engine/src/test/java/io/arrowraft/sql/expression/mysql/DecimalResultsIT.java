@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.expression.mysql.GeneratedDecimals.Case;
 import io.arrowraft.sql.expression.mysql.GeneratedDecimals.Values;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.ReferenceServer;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.arrowraft.sql.expression.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.testing.CollatedStatements;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.table.collation.Collation;
+import io.arrowraft.testkit.ReferenceServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;

@@ -2,9 +2,9 @@ package io.arrowraft.sql.expression.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.ReferenceServer;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,9 +3,9 @@ package io.arrowraft.sql.expression.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.expression.mysql.SqlLogicScript.Entry;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.ReferenceServer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URL;

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.session.activity;
 
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -19,6 +20,7 @@ import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
 import io.arrowraft.table.row.TableKeys;
+import io.arrowraft.testkit.SourceTree;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -43,8 +45,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the system tables about statements, sessions and locks, on two SQL servers. */
 class ClusterActivityTest {
-  private static final Path PAGE =
-      Path.of(System.getProperty("arrowraft.home"), "integration/docs/sql/monitoring.md");
+  private static final Path PAGE = SourceTree.resolve("integration/docs/sql/monitoring.md");
 
   private static SqlEngine east;
   private static SqlEngine west;
@@ -285,10 +286,8 @@ class ClusterActivityTest {
 
   /** A busy machine can make a server miss the deadline of one collection. */
   private static void awaitRows(TestSession session, String query, String... expected) {
-    SqlFixture.await(
-        Duration.ofSeconds(30),
-        () -> List.of(expected) + " instead of " + session.rows(query),
-        () -> session.rows(query).equals(List.of(expected)));
+    await(query, Duration.ofSeconds(30))
+        .untilAsserted(() -> assertThat(session.rows(query)).containsExactly(expected));
   }
 
   private static CompletableFuture<?> start(TestSession session, String statement) {

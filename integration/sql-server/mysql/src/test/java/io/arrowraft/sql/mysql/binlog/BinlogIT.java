@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MySqlFixture.await;
 import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -226,13 +226,13 @@ class BinlogIT {
     run(db.sql, "CREATE TABLE t (id INT)");
     String executed = db.position().gtids();
 
-    await(
-        "the chunks are deleted",
-        () -> {
-          StoredBinlog log = StoredBinlog.latest(SqlFixture.engine().context().client());
-          return db.value("@@gtid_purged").equals(executed)
-              && log.chunks(0, 0, log.firstFile().start()).isEmpty();
-        });
+    await("the chunks are deleted")
+        .until(
+            () -> {
+              StoredBinlog log = StoredBinlog.latest(SqlFixture.engine().context().client());
+              return db.value("@@gtid_purged").equals(executed)
+                  && log.chunks(0, 0, log.firstFile().start()).isEmpty();
+            });
     assertThat(read(executed)).isEmpty();
   }
 
@@ -240,8 +240,8 @@ class BinlogIT {
   @Tag("nightly")
   void restartsWithAGapIfGarbageCollectionHasPassedTheCheckpoint() throws Exception {
     KvClient client = SqlFixture.engine().context().client();
-    await(
-        "there is a safe point", () -> client.await(client.transactions().safePoint()).value() > 0);
+    await("there is a safe point")
+        .until(() -> client.await(client.transactions().safePoint()).value() > 0);
     db.setBinlog("ON");
     Position before = db.position();
     String uuid = db.value("@@server_uuid");
@@ -254,7 +254,7 @@ class BinlogIT {
                 BinlogRecords.encode(new BinlogState(uuid, true, 1, state.end(), ""))));
     db.startWriter(settings -> settings);
 
-    await("the log has restarted", () -> !db.value("@@server_uuid").equals(uuid));
+    await("the log has restarted").until(() -> !db.value("@@server_uuid").equals(uuid));
     assertThat(read(before.gtids())).singleElement().asString().contains("garbage collection");
     assertThat(read(before)).singleElement().asString().contains("has no file");
     Position restarted = db.position();
@@ -345,7 +345,7 @@ class BinlogIT {
                     Map.of(),
                     List.of())));
     SqlFixture.database().table(db.name + ".t").insertAll(List.of(Row.of(List.of("n"), 1)));
-    await("the writer has met the row", () -> !writerStatus().endsWith("||"));
+    await("the writer has met the row").until(() -> !writerStatus().endsWith("||"));
     assertThat(writerStatus()).contains("rows of " + db.name + ".t are omitted");
   }
 

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MySqlFixture.await;
 import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.catalog.AsyncClient;
@@ -17,9 +17,10 @@ import io.arrowraft.sql.execute.route.spark.SparkApplication;
 import io.arrowraft.sql.mysql.binlog.LoggedDatabase.Position;
 import io.arrowraft.sql.session.binlog.BinlogPosition;
 import io.arrowraft.sql.session.binlog.StoredBinlog;
-import io.arrowraft.sql.testing.ExternalProgram;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ReferenceServer;
+import io.arrowraft.testkit.RunningProgram;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -142,8 +143,9 @@ class BinlogReplicaIT {
   private static void shell(Path directory, String script) throws Exception {
     String path =
         Path.of(ReferenceServer.mysqlProgram("mysql")).getParent() + ":" + System.getenv("PATH");
-    new ExternalProgram("bash")
-        .in(directory, Map.of("PATH", path))
+    Program.installed("bash")
+        .in(directory)
+        .withEnvironment(Map.of("PATH", path))
         .run("-e", "-o", "pipefail", "-c", script)
         .success();
   }
@@ -172,11 +174,11 @@ class BinlogReplicaIT {
     assertReplicated();
     Position last = db.position();
     assertThat(last.file()).isNotEqualTo(end.file());
-    await(
-        "the replica has the same position",
-        () ->
-            (replica.status("Relay_Source_Log_File") + replica.status("Exec_Source_Log_Pos"))
-                .equals(last.file() + last.offset()));
+    await("the replica has the same position")
+        .until(
+            () ->
+                (replica.status("Relay_Source_Log_File") + replica.status("Exec_Source_Log_Pos"))
+                    .equals(last.file() + last.offset()));
   }
 
   @Test
@@ -356,7 +358,7 @@ class BinlogReplicaIT {
     db.stopWriter();
     replicateWithData();
     try (SparkApplication application = new SparkApplication(SqlFixture.settings());
-        ChildProcess writer = ChildProcess.writer(db);
+        RunningProgram writer = BinlogWriterProcess.start(db);
         Transfers transfers = new Transfers(db)) {
       SparkSession spark = spark(application);
       spark.sql("USE source." + db.name);
@@ -377,21 +379,22 @@ class BinlogReplicaIT {
       // The paused writer resumes after its successor has written.
       writer.signal("STOP");
       spark.sql("INSERT INTO events " + events.formatted(2_000, 20_000));
-      try (ChildProcess successor = ChildProcess.writer(db)) {
+      try (RunningProgram successor = BinlogWriterProcess.start(db)) {
         writer.signal("CONT");
         transfers.awaitMore();
         writer.close();
-        assertThat(successor.process().isAlive()).isTrue();
+        assertThat(successor.isAlive()).isTrue();
         spark.sql("UPDATE events SET id = id + 1 WHERE id % 2 = 0");
         KvClient client = SqlFixture.engine().context().client();
-        await(
-            "a part of the transaction is stored",
-            () -> {
-              StoredBinlog log = StoredBinlog.latest(client);
-              BinlogPosition end = log.state().orElseThrow().end();
-              return !log.chunks(end.file(), end.offset(), new BinlogPosition(Long.MAX_VALUE, 0, 0))
-                  .isEmpty();
-            });
+        await("a part of the transaction is stored")
+            .until(
+                () -> {
+                  StoredBinlog log = StoredBinlog.latest(client);
+                  BinlogPosition end = log.state().orElseThrow().end();
+                  return !log.chunks(
+                          end.file(), end.offset(), new BinlogPosition(Long.MAX_VALUE, 0, 0))
+                      .isEmpty();
+                });
       }
       db.startWriter(settings -> settings);
       transfers.whilePaused(this::assertReplicated);

@@ -5,12 +5,12 @@ import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.catalog.change.TableRecords.Change;
 import io.arrowraft.catalog.name.NameMatching;
-import io.arrowraft.sql.testing.ExternalProgram;
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.change.SchemaStep;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.ReferenceServer;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -167,15 +167,17 @@ class BinlogSchemasIT {
             "--databases",
             name);
     String dump =
-        new ExternalProgram(ReferenceServer.mysqlProgram("mysqldump"))
-            .run(Stream.concat(login.stream(), source.stream()).toList(), "")
+        Program.of(ReferenceServer.mysqlProgram("mysqldump"))
+            .withArguments(Stream.concat(login.stream(), source.stream()).toList())
+            .run()
             .success();
-    new ExternalProgram(ReferenceServer.mysqlProgram("mysql"))
-        .run(
+    Program.of(ReferenceServer.mysqlProgram("mysql"))
+        .withArguments(
             Stream.concat(
                     login.stream(), Stream.of("--port=" + ReferenceServer.mysqlReplica().port()))
-                .toList(),
-            dump)
+                .toList())
+        .withInput(dump)
+        .run()
         .success();
     run(replica.sql, "START REPLICA");
     run(

@@ -2,17 +2,19 @@ package io.arrowraft.sql.mysql.binlog;
 
 import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.sql.execute.route.spark.SparkApplication;
-import io.arrowraft.sql.mysql.MySqlFixture;
-import io.arrowraft.sql.testing.ExternalProgram;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.ChildJvm;
+import io.arrowraft.testkit.FreePorts;
+import io.arrowraft.testkit.Program;
+import io.arrowraft.testkit.RunningProgram;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,30 +38,32 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class DebeziumIT {
   private static final Path POM =
-      Path.of(
-          System.getProperty("arrowraft.home"),
-          "integration/sql-server/mysql/src/test/debezium/pom.xml");
+      SourceTree.resolve("integration/sql-server/mysql/src/test/debezium/pom.xml");
   private static final Path LIBRARIES = Path.of("target", "debezium").toAbsolutePath();
   private static final String CLASS_PATH = LIBRARIES + "/*";
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Program KAFKA_JVM =
+      ChildJvm.java("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx768m")
+          .withArguments("-cp", CLASS_PATH)
+          .withTimeout(WAIT_MAX);
 
   @TempDir Path directory;
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void snapshotAndStreamRebuildTheTablesAcrossRestarts() throws Exception {
-    new ExternalProgram("mvn")
-        .require(
+    Program.installed("mvn")
+        .runOrSkip(
             "-B",
             "-q",
             "-f",
             POM.toString(),
             "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies",
             "-DoutputDirectory=" + LIBRARIES);
-    String broker = "127.0.0.1:" + freePort();
+    String broker = "127.0.0.1:" + FreePorts.one();
     try (LoggedDatabase db = new LoggedDatabase();
-        ChildProcess kafka = kafka(broker);
+        RunningProgram kafka = kafka(broker);
         SparkApplication application = new SparkApplication(SqlFixture.settings())) {
       run(db.sql, db.example("sql title=\"On Arrowraft\"").split(";"));
       SparkSession spark = BinlogReplicaIT.spark(application);
@@ -71,14 +75,13 @@ class DebeziumIT {
       Path connector =
           write("connector", db.example("properties").replace("127.0.0.1:9092", broker));
       try (Transfers transfers = new Transfers(db);
-          ChildProcess consumer = consumer(broker, db.name)) {
-        try (ChildProcess connect = connect(broker, connector)) {
-          await(connect, () -> consumer.output().contains("\"op\":\"u\""));
+          RunningProgram consumer = consumer(broker, db.name)) {
+        try (RunningProgram connect = connect(broker, connector)) {
+          awaitChanges(connect, () -> consumer.output().contains("\"op\":\"u\""));
           spark.sql("UPDATE events SET name = 'x' WHERE id % 3 = 0");
           transfers.whilePaused(() -> assertStreamed(db, connect, consumer));
           // An orderly stop stores the offsets, so that no change is repeated.
-          connect.process().destroy();
-          assertThat(connect.process().waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
+          connect.terminate();
         }
         db.startWriter(settings -> settings);
         spark.sql("INSERT OVERWRITE " + events.formatted(50, 300));
@@ -87,18 +90,12 @@ class DebeziumIT {
             "ALTER TABLE events ADD n INT NOT NULL DEFAULT 1 AFTER id, RENAME COLUMN name TO label, ADD INDEX (n)",
             "UPDATE events SET n = 2",
             "DELETE FROM events WHERE id > 200");
-        try (ChildProcess connect = connect(broker, connector)) {
+        try (RunningProgram connect = connect(broker, connector)) {
           transfers.awaitMore();
           transfers.whilePaused(() -> assertStreamed(db, connect, consumer));
         }
       }
-      assertThat(kafka.process().isAlive()).isTrue();
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+      assertThat(kafka.isAlive()).isTrue();
     }
   }
 
@@ -106,7 +103,7 @@ class DebeziumIT {
     return Files.writeString(directory.resolve(name + ".properties"), properties);
   }
 
-  private ChildProcess kafka(String broker) throws Exception {
+  private RunningProgram kafka(String broker) throws Exception {
     String settings =
         write(
                 "kafka",
@@ -121,24 +118,15 @@ class DebeziumIT {
         offsets.topic.replication.factor=1
         offsets.topic.num.partitions=1
         """
-                    .formatted(broker, freePort(), directory.resolve("kafka")))
+                    .formatted(broker, FreePorts.one(), directory.resolve("kafka")))
             .toString();
-    try (ChildProcess format =
-        ChildProcess.start(
-            CLASS_PATH,
-            "kafka.tools.StorageTool",
-            "format",
-            "-t",
-            "arrowraft-test-cluster",
-            "-c",
-            settings)) {
-      assertThat(format.process().waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
-      assertThat(format.process().exitValue()).as(format.output()).isZero();
-    }
-    return ChildProcess.start(CLASS_PATH, "kafka.Kafka", settings);
+    KAFKA_JVM
+        .run("kafka.tools.StorageTool", "format", "-t", "arrowraft-test-cluster", "-c", settings)
+        .success();
+    return KAFKA_JVM.start("kafka.Kafka", settings);
   }
 
-  private ChildProcess connect(String broker, Path connector) throws IOException {
+  private RunningProgram connect(String broker, Path connector) throws IOException {
     Path worker =
         write(
             "worker",
@@ -152,16 +140,12 @@ class DebeziumIT {
         value.converter.schemas.enable=false
         """
                 .formatted(broker, directory.resolve("offsets")));
-    return ChildProcess.start(
-        CLASS_PATH,
-        "org.apache.kafka.connect.cli.ConnectStandalone",
-        worker.toString(),
-        connector.toString());
+    return KAFKA_JVM.start(
+        "org.apache.kafka.connect.cli.ConnectStandalone", worker.toString(), connector.toString());
   }
 
-  private ChildProcess consumer(String broker, String database) throws IOException {
-    return ChildProcess.start(
-        CLASS_PATH,
+  private RunningProgram consumer(String broker, String database) throws IOException {
+    return KAFKA_JVM.start(
         "-Dfile.encoding=UTF-8",
         "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
         "org.apache.kafka.tools.consumer.ConsoleConsumer",
@@ -174,26 +158,26 @@ class DebeziumIT {
         "metadata.max.age.ms=1000");
   }
 
-  private static void await(ChildProcess connect, Callable<Boolean> condition) throws Exception {
-    MySqlFixture.await(
-        "the changes have arrived; see " + connect.log(),
-        WAIT_MAX,
-        Duration.ofMillis(500),
-        () -> {
-          assertThat(connect.output().lines().filter(line -> line.contains("] ERROR ")))
-              .as("errors in %s", connect.log())
-              .isEmpty();
-          return condition.call();
-        });
+  private static void awaitChanges(RunningProgram connect, Callable<Boolean> condition)
+      throws Exception {
+    await("the changes have arrived; see " + connect.log(), WAIT_MAX)
+        .pollInterval(Duration.ofMillis(500))
+        .until(
+            () -> {
+              assertThat(connect.output().lines().filter(line -> line.contains("] ERROR ")))
+                  .as("errors in %s", connect.log())
+                  .isEmpty();
+              return condition.call();
+            });
   }
 
-  private static Void assertStreamed(LoggedDatabase db, ChildProcess connect, ChildProcess consumer)
-      throws Exception {
+  private static Void assertStreamed(
+      LoggedDatabase db, RunningProgram connect, RunningProgram consumer) throws Exception {
     Map<String, List<String>> expected = new TreeMap<>();
     for (String table : rows(db.sql, "SHOW TABLES")) {
       expected.put(table, rows(db.sql, "SELECT * FROM " + table + " ORDER BY id"));
     }
-    await(connect, () -> replay(consumer.output()).equals(expected));
+    awaitChanges(connect, () -> replay(consumer.output()).equals(expected));
     return null;
   }
 

@@ -1,17 +1,17 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MySqlFixture.await;
 import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 
 import io.arrowraft.config.Configuration;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.MySqlFixture;
 import io.arrowraft.sql.session.binlog.StoredBinlog;
 import io.arrowraft.sql.testing.SqlFixture;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class LoggedDatabase implements AutoCloseable {
 
   /** Returns the example of the guide that starts with a fence, for this database and server. */
   String example(String fence) throws IOException {
-    String guide = Files.readString(Path.of(System.getProperty("arrowraft.home"), GUIDE));
+    String guide = Files.readString(SourceTree.resolve(GUIDE));
     int start = guide.indexOf('\n', guide.indexOf("```" + fence));
     return guide
         .substring(start, guide.indexOf("```", start))
@@ -103,11 +103,11 @@ final class LoggedDatabase implements AutoCloseable {
           run(sql, "ALTER DATABASE " + (logged.isEmpty() ? name : logged) + " BINLOG = OFF");
         }
       }
-      await(
-          "the writer has retired",
-          () ->
-              StoredBinlog.latest(SqlFixture.engine().context().client()).lease().isEmpty()
-                  && value("@@log_bin").equals("0"));
+      await("the writer has retired")
+          .until(
+              () ->
+                  StoredBinlog.latest(SqlFixture.engine().context().client()).lease().isEmpty()
+                      && value("@@log_bin").equals("0"));
     } catch (Exception failure) {
       throw new SQLException(failure);
     } finally {

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MySqlFixture.await;
 import static io.arrowraft.sql.mysql.MySqlFixture.rows;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.testing.ReferenceServer;
 import io.arrowraft.table.Variant;
+import io.arrowraft.testkit.ReferenceServer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -56,9 +56,8 @@ final class MySqlReplica implements AutoCloseable {
             .formatted(
                 LoggedDatabase.position(source).gtids(),
                 rows(source, "SELECT @@gtid_purged").get(0));
-    await(
-        "the replica has caught up",
-        () -> !errors().isEmpty() || rows(sql, missing).equals(List.of("")));
+    await("the replica has caught up")
+        .until(() -> !errors().isEmpty() || rows(sql, missing).equals(List.of("")));
     return errors();
   }
 

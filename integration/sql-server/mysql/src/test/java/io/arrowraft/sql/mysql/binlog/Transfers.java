@@ -1,7 +1,7 @@
 package io.arrowraft.sql.mysql.binlog;
 
-import static io.arrowraft.sql.mysql.MySqlFixture.await;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
+import static io.arrowraft.testkit.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
@@ -73,7 +73,7 @@ final class Transfers implements AutoCloseable {
 
   void awaitMore() throws Exception {
     int target = done.get() + 30;
-    await("more transfers have committed", () -> done.get() >= target || work.isDone());
+    await("more transfers have committed").until(() -> done.get() >= target || work.isDone());
   }
 
   @Override

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
-import io.arrowraft.sql.testing.ReferenceServer;
+import io.arrowraft.testkit.ReferenceServer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;

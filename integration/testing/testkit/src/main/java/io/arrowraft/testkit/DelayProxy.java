@@ -1,4 +1,4 @@
-package io.arrowraft.sql.testing;
+package io.arrowraft.testkit;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.arrowraft.e2e;
+package io.arrowraft.testkit;
 
 import java.nio.file.Path;
 
@@ -6,11 +6,11 @@ import java.nio.file.Path;
  * Location of Python environments and Cargo's build output. They take minutes to create, so they
  * are kept outside {@code target/} and survive {@code mvn clean}. Deleting the folder is safe.
  */
-final class TestCache {
+public final class TestCache {
   private TestCache() {}
 
   /** Returns a folder under {@code $XDG_CACHE_HOME/arrowraft/tests}, which may not exist yet. */
-  static Path folder(String name) {
+  public static Path folder(String name) {
     String configured = System.getenv("XDG_CACHE_HOME");
     Path root =
         configured == null || configured.isEmpty()

@@ -1,0 +1,59 @@
+package io.arrowraft.testkit;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * A Python virtual environment in the {@link TestCache}. The test is skipped if Python is missing
+ * or a package cannot be installed.
+ *
+ * <pre>{@code
+ * PythonEnvironment.named("flight-sql").install("pytest").python().run("-m", "pytest").success();
+ * }</pre>
+ */
+public final class PythonEnvironment {
+  private final Path home;
+
+  private PythonEnvironment(Path home) {
+    this.home = home;
+  }
+
+  /** Returns an environment, and creates it if it does not exist. */
+  public static PythonEnvironment named(String name) {
+    Path home = TestCache.folder(name);
+    if (!Files.exists(home.resolve("bin/pip"))) {
+      Program.installed("python3").runOrSkip("-m", "venv", home);
+    }
+    return new PythonEnvironment(home);
+  }
+
+  /** Runs {@code pip install} with these arguments. */
+  public PythonEnvironment install(Object... arguments) {
+    // Tests import few of the installed modules, and Python compiles those on first use.
+    python()
+        .withArguments(
+            "-m", "pip", "install", "--quiet", "--no-compile", "--disable-pip-version-check")
+        .runOrSkip(arguments);
+    return this;
+  }
+
+  /** Installs the packages of a requirements file. */
+  public PythonEnvironment installRequirements(Path file) {
+    return install("--requirement", file);
+  }
+
+  /**
+   * Returns the interpreter. It caches bytecode in the environment, which keeps the source tree
+   * clean.
+   */
+  public Program python() {
+    return Program.of(home.resolve("bin/python"))
+        .withEnvironment(Map.of("PYTHONPYCACHEPREFIX", home.resolve("bytecode").toString()));
+  }
+
+  /** Returns the environment's directory. */
+  public Path home() {
+    return home;
+  }
+}
