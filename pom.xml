@@ -116,6 +116,9 @@
     <postgresql.version>42.7.15</postgresql.version>
 
     <record-builder.version>52</record-builder.version>
+    <ecj.version>3.46.100</ecj.version>
+    <!-- Maven 3.8 cannot load later versions. -->
+    <plexus-compiler.version>2.13.0</plexus-compiler.version>
     <nullaway.version>0.14.4</nullaway.version>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -129,7 +132,7 @@
     <jvm.opens>--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/java.net=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/sun.nio.cs=ALL-UNNAMED --add-opens=java.base/sun.security.action=ALL-UNNAMED --add-opens=java.base/sun.util.calendar=ALL-UNNAMED</jvm.opens>
     <errorprone.plugin>-Xplugin:ErrorProne -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:DefaultCharset:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:OperatorPrecedence:ERROR -Xep:ReferenceEquality:ERROR -Xep:ThreadJoinLoop:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:BoxedPrimitiveEquality:ERROR -Xep:EqualsGetClass:OFF -Xep:ClassCanBeStatic:ERROR -Xep:ArrayEquals:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnnecessaryParentheses:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.plugin>
 
-    <!-- The fast tier. The profiles `it` and `nightly` override these; see integration/docs/project/testing.md. -->
+    <!-- The fast tier. The profiles `analysis`, `it` and `nightly` override these; see integration/docs/project/testing.md. -->
     <javac.plugin>-XDnoPlugin</javac.plugin>
     <javac.doclint>-Xdoclint:none</javac.doclint>
     <analysis.skip>true</analysis.skip>
@@ -142,7 +145,7 @@
     <forbiddenapis.skip>${analysis.skip}</forbiddenapis.skip>
 
     <test.jvm.options>${test.jvm.memory} ${test.jvm.compiler} -XX:+UseParallelGC -Djava.net.preferIPv4Stack=true ${jvm.opens} -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.options>
-    <test.jvm.memory>-Xmx2g</test.jvm.memory>
+    <test.jvm.memory>-Xms1g -Xmx2g -XX:+UseTransparentHugePages</test.jvm.memory>
     <!-- Test JVMs are too short-lived to benefit from C2. Set this to an empty value to enable it. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.compiler>
   </properties>
@@ -536,7 +539,8 @@
             <configuration>
               <rules>
                 <requireJavaVersion><version>[17,)</version><message>Arrowraft builds with JDK 17 or newer.</message></requireJavaVersion>
-                <requireMavenVersion><version>[3.8.7,)</version><message>Arrowraft builds with Maven 3.8.7 or newer.</message></requireMavenVersion>
+                <requireMavenVersion><version>[3.8.7,)</version><message>Arrowraft builds with Maven 3.8.7 or newer. .mvn/mvnw downloads a suitable version.</message>
+                </requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -547,12 +551,18 @@
 
   <profiles>
     <profile>
-      <!-- The fast tier, static analysis, and the classes named *IT. -->
-      <id>it</id>
+      <!-- The formatter, Error Prone, NullAway, doclint and forbidden APIs. -->
+      <id>analysis</id>
       <properties>
         <javac.plugin>${errorprone.plugin}</javac.plugin>
         <javac.doclint>-Xdoclint:all,-missing</javac.doclint>
         <analysis.skip>false</analysis.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The fast tier and the classes named *IT. -->
+      <id>it</id>
+      <properties>
         <skipITs>false</skipITs>
         <test.timeout>20m</test.timeout>
         <test.fork.timeout.seconds>4500</test.fork.timeout.seconds>

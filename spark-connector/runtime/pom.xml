@@ -12,6 +12,11 @@
   <artifactId>arrowraft-spark-runtime</artifactId>
   <name>Arrowraft :: spark-runtime</name>
   <description>The Spark connector and its relocated dependencies in one jar</description>
+  <properties>
+    <!-- The module has no sources of its own. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
   <dependencies>
     <!-- Optional, because the jar contains it: applications must not inherit it. -->
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><optional>true</optional></dependency>
@@ -91,31 +96,39 @@
                   <artifact>io.arrowraft:*</artifact>
                   <excludes><exclude>META-INF/NOTICE</exclude></excludes>
                 </filter>
+                <filter>
+                  <!-- gRPC uses only the status messages. -->
+                  <artifact>com.google.api.grpc:*</artifact>
+                  <includes><include>com/google/rpc/*</include></includes>
+                </filter>
               </filters>
               <relocations>
                 <!-- Keeps the libraries' notices without replacing ours. -->
                 <relocation><pattern>META-INF/NOTICE</pattern><shadedPattern>META-INF/license/NOTICE</shadedPattern></relocation>
-                <relocation>
-                  <pattern>io.arrowraft</pattern>
-                  <shadedPattern>io.arrowraft.spark.shaded</shadedPattern>
-                  <excludes>
-                    <exclude>io.arrowraft.spark.**</exclude>
-                  </excludes>
-                </relocation>
+                <!-- The packages are listed, because a pattern with exclusions triples the time of shading. ShadedJarIT finds an omission. -->
+                <relocation><pattern>io.arrowraft.catalog</pattern><shadedPattern>io.arrowraft.spark.shaded.catalog</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.client</pattern><shadedPattern>io.arrowraft.spark.shaded.client</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.coprocessor</pattern><shadedPattern>io.arrowraft.spark.shaded.coprocessor</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.keys</pattern><shadedPattern>io.arrowraft.spark.shaded.keys</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.kv</pattern><shadedPattern>io.arrowraft.spark.shaded.kv</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.pd</pattern><shadedPattern>io.arrowraft.spark.shaded.pd</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.proto</pattern><shadedPattern>io.arrowraft.spark.shaded.proto</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.rows</pattern><shadedPattern>io.arrowraft.spark.shaded.rows</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.rpc</pattern><shadedPattern>io.arrowraft.spark.shaded.rpc</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.runtime</pattern><shadedPattern>io.arrowraft.spark.shaded.runtime</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.table</pattern><shadedPattern>io.arrowraft.spark.shaded.table</shadedPattern></relocation>
                 <relocation><pattern>io.grpc</pattern><shadedPattern>io.arrowraft.spark.shaded.grpc</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark</pattern><shadedPattern>io.arrowraft.spark.shaded.perfmark</shadedPattern></relocation>
                 <relocation><pattern>io.micrometer</pattern><shadedPattern>io.arrowraft.spark.shaded.micrometer</shadedPattern></relocation>
                 <relocation><pattern>org.HdrHistogram</pattern><shadedPattern>io.arrowraft.spark.shaded.hdrhistogram</shadedPattern></relocation>
                 <relocation><pattern>org.LatencyUtils</pattern><shadedPattern>io.arrowraft.spark.shaded.latencyutils</shadedPattern></relocation>
-                <relocation>
-                  <pattern>com.google</pattern>
-                  <shadedPattern>io.arrowraft.spark.shaded.google</shadedPattern>
-                  <excludes>
-                    <!-- Provided by Spark: FlatBuffers is part of Arrow's API, and gRPC uses Gson internally. -->
-                    <exclude>com.google.flatbuffers.**</exclude>
-                    <exclude>com.google.gson.**</exclude>
-                  </excludes>
-                </relocation>
+                <!-- Not FlatBuffers or Gson, which Spark provides: the former is part of Arrow's API. -->
+                <relocation><pattern>com.google.common</pattern><shadedPattern>io.arrowraft.spark.shaded.google.common</shadedPattern></relocation>
+                <relocation><pattern>com.google.errorprone</pattern><shadedPattern>io.arrowraft.spark.shaded.google.errorprone</shadedPattern></relocation>
+                <relocation><pattern>com.google.j2objc</pattern><shadedPattern>io.arrowraft.spark.shaded.google.j2objc</shadedPattern></relocation>
+                <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.arrowraft.spark.shaded.google.protobuf</shadedPattern></relocation>
+                <relocation><pattern>com.google.rpc</pattern><shadedPattern>io.arrowraft.spark.shaded.google.rpc</shadedPattern></relocation>
+                <relocation><pattern>com.google.thirdparty</pattern><shadedPattern>io.arrowraft.spark.shaded.google.thirdparty</shadedPattern></relocation>
               </relocations>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

@@ -22,12 +22,7 @@
 
   <properties>
     <!-- Generated code is not linted. -->
-    <javac.lint>-Xlint:none</javac.lint>
     <javadoc.doclint>none</javadoc.doclint>
-    <javac.werror>-nowarn</javac.werror>
-    <!-- All sources are generated, and every other module waits for this one. -->
-    <javac.plugin>-XDnoPlugin</javac.plugin>
-    <javac.doclint>-Xdoclint:none</javac.doclint>
   </properties>
 
   <build>
@@ -49,6 +44,20 @@
         <executions>
           <execution><goals><goal>generate</goal></goals></execution>
         </executions>
+      </plugin>
+      <plugin>
+        <!-- Most modules wait for these 540,000 generated lines, which Eclipse's compiler compiles in a quarter of javac's time. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration combine.self="override">
+          <compilerId>eclipse</compilerId>
+          <proc>none</proc>
+          <showWarnings>false</showWarnings>
+        </configuration>
+        <dependencies>
+          <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-eclipse</artifactId><version>${plexus-compiler.version}</version></dependency>
+          <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>${ecj.version}</version></dependency>
+        </dependencies>
       </plugin>
     </plugins>
   </build>

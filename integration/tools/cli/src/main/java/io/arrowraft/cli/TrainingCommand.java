@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 /**
  * The training run for the JVM's class archive. Briefly runs a whole cluster in this process, so
  * that the JVM records the classes that the cluster's processes load. From JDK 25 on, the JVM also
- * records which methods are hot. The launcher runs this command once after each build. With the
- * archive, a store starts in a fraction of the CPU time.
+ * records which methods are hot. The launcher runs this command at most once for each build. With
+ * the archive, a store starts in a fraction of the CPU time.
  */
 @Command(name = "train", hidden = true)
 final class TrainingCommand implements Callable<Integer> {

@@ -42,7 +42,7 @@ class LaunchScriptTest {
     Path stamp = Files.writeString(cache.resolve("stamp"), "");
     assertThat(stamp.toFile().setLastModified(0)).isTrue();
     String script =
-        "set -eu; . ../dist/launch.sh; java=echo version=17 java_build=test class_path=none;"
+        "set -eu; . ../../dist/launch.sh; java=echo version=17 java_build=test class_path=none;"
             + " choose_archive \"$0\"; "
             + before
             + "launch \"$0/stamp\" "
