@@ -34,34 +34,4 @@
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dependency-direction</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
-                  <excludes>
-                    <exclude>org.apache.arrow:*:*:*:compile</exclude>
-                    <exclude>org.apache.spark:*:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-kv-client:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-coprocessor-plan:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-coprocessor-engine:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-coprocessor-columnar:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

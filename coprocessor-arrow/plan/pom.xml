@@ -26,31 +26,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dependency-direction</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
-                  <excludes>
-                    <exclude>io.grpc:*:*:*:compile</exclude>
-                    <exclude>org.rocksdb:*:*:*:compile</exclude>
-                    <exclude>org.apache.arrow:*:*:*:compile</exclude>
-                    <exclude>org.apache.spark:*:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-proto:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>

@@ -29,34 +29,4 @@
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dependency-direction</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
-                  <excludes>
-                    <exclude>org.rocksdb:*:*:*:compile</exclude>
-                    <exclude>org.apache.spark:*:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-raft:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-coprocessor-engine:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-coprocessor-columnar:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

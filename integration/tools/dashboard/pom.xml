@@ -14,7 +14,7 @@
   <description>The web dashboard that the placement driver serves</description>
 
   <dependencies>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-client</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tables</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>gg.jte</groupId><artifactId>jte-runtime</artifactId></dependency>

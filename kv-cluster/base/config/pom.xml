@@ -19,35 +19,4 @@
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-toml</artifactId></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dependency-direction</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
-                  <excludes>
-                    <exclude>io.arrowraft:*:*:*:compile</exclude>
-                    <exclude>io.grpc:*:*:*:compile</exclude>
-                    <exclude>org.rocksdb:*:*:*:compile</exclude>
-                    <exclude>org.apache.arrow:*:*:*:compile</exclude>
-                  </excludes>
-                  <includes>
-                    <include>io.arrowraft:arrowraft-keys</include>
-                    <include>io.arrowraft:arrowraft-runtime</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

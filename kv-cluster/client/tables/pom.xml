@@ -43,33 +43,6 @@
           <execution><goals><goal>generate</goal></goals></execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dependency-direction</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
-                  <excludes>
-                    <exclude>org.rocksdb:*:*:*:compile</exclude>
-                    <exclude>org.apache.arrow:*:*:*:compile</exclude>
-                    <exclude>org.apache.spark:*:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-raft:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-raft-core:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-storage:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-server:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-pd:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

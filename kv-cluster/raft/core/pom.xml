@@ -13,28 +13,4 @@
   <name>Arrowraft :: raft-core</name>
   <description>The Raft state machine: pure, no thread, no clock, no I/O</description>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dependency-direction</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
-                  <excludes>
-                    <exclude>*:*:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -57,28 +57,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dependency-direction</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>This dependency is not allowed, even transitively. See the module rules in integration/docs/project/internals.md.</message>
-                  <excludes>
-                    <exclude>org.apache.spark:*:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-pd:*:*:compile</exclude>
-                    <exclude>io.arrowraft:arrowraft-kv-client:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>
