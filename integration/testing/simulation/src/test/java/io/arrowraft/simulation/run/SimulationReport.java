@@ -44,9 +44,7 @@ public record SimulationReport(
 
   /** Returns the command that replays this run. */
   public String replayCommand() {
-    return "mvn -pl integration/testing/simulation -am test -Dtest=SimulationTest"
-        + " -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.seed="
-        + seed;
+    return ".ci/test SimulationTest -Dsimulation.seed=" + seed;
   }
 
   /** Returns a one-line summary. */

@@ -2,6 +2,7 @@ package io.arrowraft.cli.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import java.util.regex.Pattern;
  */
 record ModuleRule(
     String module, Set<String> modules, List<Library> libraries, boolean allowsOtherLibraries) {
-  static final Path ROOT = Path.of(System.getProperty("arrowraft.home"));
+  static final Path ROOT = SourceTree.resolve("");
 
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| `([a-z/-]+)` \\|[^|\\n]*\\|([^|\\n]*)\\|([^|\\n]*)\\|$");

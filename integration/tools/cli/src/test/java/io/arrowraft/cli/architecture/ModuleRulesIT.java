@@ -24,7 +24,8 @@ class ModuleRulesIT {
   private final Map<String, String> modulesByArtifact =
       modules.stream()
           .collect(
-              Collectors.toMap(module -> Pom.in(ROOT.resolve(module)).artifact(), module -> module));
+              Collectors.toMap(
+                  module -> Pom.in(ROOT.resolve(module)).artifact(), module -> module));
   private final Map<String, String> modulesByClass = new HashMap<>();
 
   @Test

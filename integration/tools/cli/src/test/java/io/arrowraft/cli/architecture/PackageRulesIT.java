@@ -3,18 +3,12 @@ package io.arrowraft.cli.architecture;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasName;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the boundaries within modules. {@link ModuleRulesIT} enforces the ones between them. */
@@ -39,35 +33,76 @@ class PackageRulesIT {
         .check(classes);
   }
 
-/** The simulator replaces the transport. */
+  /** The simulator replaces the transport. */
   @Test
   void raftUsesGrpcOnlyInItsGrpcPackage() {
- noClasses().that().resideInAnyPackage("io.arrowraft.raft..").and().resideOutsideOfPackage("io.arrowraft.raft.grpc..").should().dependOnClassesThat(resideInAnyPackage("io.grpc..", "com.google.protobuf..", "io.arrowraft.proto..", "io.arrowraft.rpc..")).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.arrowraft.raft..")
+        .and()
+        .resideOutsideOfPackage("io.arrowraft.raft.grpc..")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(
+                "io.grpc..", "com.google.protobuf..", "io.arrowraft.proto..", "io.arrowraft.rpc.."))
+        .check(classes);
+  }
 
-/** MVCC and transaction commands are independent of replication. */
+  /** MVCC and transaction commands are independent of replication. */
   @Test
   void storageUsesRaftOnlyForTheRaftLog() {
- noClasses().that().resideInAnyPackage("io.arrowraft.storage..").and().resideOutsideOfPackage("io.arrowraft.storage.raftlog..").should().dependOnClassesThat(resideInAnyPackage("io.arrowraft.raft..")).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.arrowraft.storage..")
+        .and()
+        .resideOutsideOfPackage("io.arrowraft.storage.raftlog..")
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("io.arrowraft.raft.."))
+        .check(classes);
+  }
 
-/** The simulator replaces the storage engine. */
+  /** The simulator replaces the storage engine. */
   @Test
   void onlyTheRocksPackageUsesRocksDb() {
- noClasses().that().resideInAnyPackage("io.arrowraft..").and().resideOutsideOfPackage("io.arrowraft.storage.rocks..").should().dependOnClassesThat(resideInAnyPackage("org.rocksdb..")).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.arrowraft..")
+        .and()
+        .resideOutsideOfPackage("io.arrowraft.storage.rocks..")
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("org.rocksdb.."))
+        .check(classes);
+  }
 
-/** The other routes run without a Spark application, and need only the planner. */
+  /** The other routes run without a Spark application, and need only the planner. */
   @Test
   void onlyTheSparkRouteUsesTheConnector() {
- noClasses().that().resideInAnyPackage("io.arrowraft.sql..").and().resideOutsideOfPackage("io.arrowraft.sql.execute.route.spark..").should().dependOnClassesThat(resideInAnyPackage("io.arrowraft.spark..").and(DescribedPredicate.not(resideInAnyPackage("io.arrowraft.spark.planner..")))).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.arrowraft.sql..")
+        .and()
+        .resideOutsideOfPackage("io.arrowraft.sql.execute.route.spark..")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("io.arrowraft.spark..")
+                .and(DescribedPredicate.not(resideInAnyPackage("io.arrowraft.spark.planner.."))))
+        .check(classes);
+  }
 
-/** All other code works with the syntax tree, so there is only one grammar. */
+  /** All other code works with the syntax tree, so there is only one grammar. */
   @Test
   void onlyTheParserSeesTokens() {
- noClasses().that().resideInAnyPackage("io.arrowraft..").and().resideOutsideOfPackage("io.arrowraft.sql.parser..").should().dependOnClassesThat(HasName.Predicates.nameMatching("io\\.arrowraft\\.sql\\.parser\\.(\\w+\\.)?(Token|TokenCursor|Lexer)\\b.*")).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.arrowraft..")
+        .and()
+        .resideOutsideOfPackage("io.arrowraft.sql.parser..")
+        .should()
+        .dependOnClassesThat(
+            HasName.Predicates.nameMatching(
+                "io\\.arrowraft\\.sql\\.parser\\.(\\w+\\.)?(Token|TokenCursor|Lexer)\\b.*"))
+        .check(classes);
+  }
 
   @Test
   void noOtherModuleUsesTheClientsInternalPackages() {
@@ -145,8 +180,6 @@ class PackageRulesIT {
         .haveNameMatching("org\\.apache\\.spark\\.sql\\.catalyst\\.expressions\\.UnsafeRow")
         .orShould()
         .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.name("getObject")))
-        
         .check(classes);
   }
-
 }

@@ -11,9 +11,9 @@ final class ProductionClasses {
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("-tests.jar"))
           .withImportOption(location -> !location.contains("/io/arrowraft/testkit/"))
- // The generated protocol classes are half of the bytecode, and no rule applies to them.
- .withImportOption(location -> !location.contains("/io/arrowraft/proto/"))
- .importPackages("io.arrowraft");
+          // The generated protocol classes are half of the bytecode, and no rule applies to them.
+          .withImportOption(location -> !location.contains("/io/arrowraft/proto/"))
+          .importPackages("io.arrowraft");
 
   private ProductionClasses() {}
 }
