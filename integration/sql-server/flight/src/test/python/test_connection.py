@@ -93,6 +93,7 @@ def test_commit_rollback_and_close_without_autocommit(address, database, cursor)
                 writer.execute("INSERT INTO t VALUES (?)", (value,))
                 end()
             writer.execute("INSERT INTO t VALUES (?)", (4,))
+    cursor.execute("SET arrowraft_dialect = 'mysql'")
     assert cursor.execute("SELECT id FROM t ORDER BY id FOR UPDATE").fetchall() == [(1,), (3,)]
 
 

@@ -3,10 +3,10 @@ package io.arrowraft.sql;
 import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
@@ -69,12 +69,16 @@ final class ExecutorWarmUp {
   /** Returns false if the table has no primary key or no row. */
   boolean repeatQueries(TableSchema table) {
     List<String> key =
-        table.primaryKeyColumns().stream().map(column -> Token.quoteName(column.name())).toList();
+        table.primaryKeyColumns().stream()
+            .map(column -> SqlQuoting.identifier(column.name()))
+            .toList();
     if (key.isEmpty()) {
       return false;
     }
     String name =
-        Token.quoteName(table.tableName().namespace()) + "." + Token.quoteName(table.name());
+        SqlQuoting.identifier(table.tableName().namespace())
+            + "."
+            + SqlQuoting.identifier(table.name());
     String columns = String.join(", ", key);
     List<SqlValue> first =
         query(parse("SELECT %s FROM %s ORDER BY %1$s LIMIT 1".formatted(columns, name)), List.of());

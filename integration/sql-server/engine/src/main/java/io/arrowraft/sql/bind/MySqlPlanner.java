@@ -10,7 +10,7 @@ import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.optimize.SessionQuery;
 import io.arrowraft.sql.optimize.StatementPlanner;
 import io.arrowraft.sql.parser.StatementParser;
-import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.query.DataStatement;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.Query;
@@ -28,8 +28,8 @@ import scala.Option;
 /** Plans the queries and DML of MySQL's dialect. Thread-safe. */
 public final class MySqlPlanner implements StatementPlanner {
   @Override
-  public PlannedStatement plan(List<Token> tokens, Planning planning) {
-    DataStatement statement = StatementParser.parse(planning.text(), tokens);
+  public PlannedStatement plan(SqlText text, Planning planning) {
+    DataStatement statement = StatementParser.parse(text, text.tokens());
     MySqlFunctions.setModes(
         planning.isStrict() && failsOnInvalidValues(statement),
         planning.hasMode(SqlMode.ERROR_FOR_DIVISION_BY_ZERO),
@@ -127,10 +127,10 @@ public final class MySqlPlanner implements StatementPlanner {
 
   /** Returns a planner of a query that also records the columns that its stars select, as SQL. */
   public static StatementPlanner recording(Map<Query.Star, String> stars) {
-    return (tokens, planning) -> {
+    return (text, planning) -> {
       QueryBinder queries = new QueryBinder(planning);
       queries.stars = stars;
-      if (!(StatementParser.parse(planning.text(), tokens) instanceof DataStatement.Read read)
+      if (!(StatementParser.parse(text, text.tokens()) instanceof DataStatement.Read read)
           || read.into() != null) {
         throw SqlError.SYNTAX.exception("A view needs a query without INTO.");
       }
@@ -140,7 +140,7 @@ public final class MySqlPlanner implements StatementPlanner {
 
   /** Returns a planner of the query that selects one value, whichever tokens it is given. */
   public static StatementPlanner selecting(Expr value) {
-    return (tokens, planning) -> {
+    return (text, planning) -> {
       QueryBinder queries = new QueryBinder(planning);
       return queries.optimize(queries.bind(new Query.Values(List.of(List.of(value))), Scope.EMPTY));
     };

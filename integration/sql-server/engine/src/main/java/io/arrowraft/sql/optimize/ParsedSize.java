@@ -39,16 +39,7 @@ final class ParsedSize {
   private static final int COPIES = 3;
 
   private static final Set<String> COPYING_FUNCTIONS =
-      Set.of(
-          "between",
-          "nullif",
-          "nvl2",
-          "greatest",
-          "least",
-          "field",
-          "decode",
-          QueryRewrites.ALL,
-          QueryRewrites.ANY);
+      Set.of("between", "nullif", "nvl2", "greatest", "least", "field", "decode");
 
   /** The parser shares some subtrees, such as the operand of {@code CASE}. */
   private final Map<Object, Long> sizes = new IdentityHashMap<>();

@@ -8,7 +8,6 @@ import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction$;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -107,10 +106,6 @@ public final class PlanTrees {
         seq(List.of()),
         MySqlFunctions.metadata(value),
         seq(List.of()));
-  }
-
-  static Expression call(String function, Expression... arguments) {
-    return UnresolvedFunction$.MODULE$.apply(function, seq(List.of(arguments)), false);
   }
 
   /** Returns the literal for a Java value. */

@@ -16,8 +16,8 @@ import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SparkText;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.sql.session.StatementContext;
@@ -80,7 +80,7 @@ public final class Planning {
     this.parameters = parameters;
     this.database = database;
     this.viewDepth = viewDepth;
-    this.analysis = new QueryAnalysis(text, database, relations, parameters, context, viewDepth);
+    this.analysis = new QueryAnalysis(database, relations, parameters, context, viewDepth);
   }
 
   /** Returns the statement as the client wrote it, for its dialect and for syntax errors. */
@@ -88,14 +88,9 @@ public final class Planning {
     return text;
   }
 
-  /** Parses a query, of Spark's dialect, with its locking clauses. The result is unresolved. */
-  public LogicalPlan parseQuery(List<Token> tokens) {
-    return analysis.parser(tokens).query();
-  }
-
-  /** Parses an expression. The result is unresolved. */
-  public Expression parseExpression(List<Token> tokens) {
-    return analysis.parser(tokens).expression();
+  /** Returns the parser for a statement of Spark's dialect. */
+  public SparkParser sparkParser(SqlText statement) {
+    return new SparkParser(new SparkText(statement), parameters::slot);
   }
 
   /** Returns whether the session's {@code sql_mode} has a mode. */
@@ -203,7 +198,7 @@ public final class Planning {
 
   /** Makes a plan lock the rows of its tables, except those in subqueries of its expressions. */
   public static LogicalPlan lock(LogicalPlan rows, LockWaitPolicy policy) {
-    return LockingClauses.lockAll(rows, policy);
+    return LockedRelations.lockAll(rows, policy);
   }
 
   /** Returns a resolved plan, after checking that Catalyst can decorrelate its subqueries. */

@@ -27,9 +27,8 @@ import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.mysql.CharComparisons;
 import io.arrowraft.sql.expression.mysql.DialectRules;
 import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.SparkText;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
-import io.arrowraft.sql.parser.text.Token.Kind;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
@@ -70,17 +69,10 @@ import org.apache.spark.sql.types.StructField;
 import scala.Option;
 import scala.collection.immutable.Seq;
 
-/**
- * Parses and analyzes one text of Spark's dialect: a statement, or the query of a view that it
- * reads.
- */
+/** Analyzes one query of Spark's dialect: a statement, or the query of a view that it reads. */
 final class QueryAnalysis {
   private static final int VIEW_DEPTH_MAX = 16;
 
-  /** The parser needs about 1 KB of heap for a token, and it cannot be cancelled. */
-  private static final int TOKENS_MAX = 150_000;
-
-  private final SqlText text;
   private final Optional<String> namespace;
   private final Relations relations;
   private final Parameters parameters;
@@ -88,13 +80,11 @@ final class QueryAnalysis {
   private final int viewDepth;
 
   QueryAnalysis(
-      SqlText text,
       Optional<String> namespace,
       Relations relations,
       Parameters parameters,
       StatementContext context,
       int viewDepth) {
-    this.text = text;
     this.namespace = namespace;
     this.relations = relations;
     this.parameters = parameters;
@@ -102,17 +92,9 @@ final class QueryAnalysis {
     this.viewDepth = viewDepth;
   }
 
-  TokenParser parser(List<Token> tokens) {
-    if (tokens.size() > TOKENS_MAX) {
-      throw ParsedSize.tooComplex("it has more than " + TOKENS_MAX + " tokens");
-    }
-    List<Token> rewritten = LockingClauses.toHints(text, SyntaxRewrites.apply(text, tokens));
-    return new TokenParser(text, rewritten, parameters);
-  }
-
   LogicalPlan analyze(LogicalPlan parsed) {
     new ParsedSize().check(parsed);
-    LogicalPlan rewritten = QueryRewrites.apply(parsed);
+    LogicalPlan rewritten = ExistsLimits.remove(parsed);
     return CatalystSetup.INSTANCE
         .analyzer(this::resolveNames, CharComparisons::pad)
         .executeAndCheck(
@@ -148,7 +130,7 @@ final class QueryAnalysis {
         }
       }
     }
-    return LockingClauses.resolve(node);
+    return node;
   }
 
   private static void requireFunction(Seq<String> name, FunctionRegistryBase<?> functions) {
@@ -257,21 +239,21 @@ final class QueryAnalysis {
           "View %s has no equivalent in Spark SQL. Read it after SET arrowraft_dialect = 'mysql'.",
           name);
     }
-    SqlText query = SqlText.parse(view.query(), Dialect.SPARK);
-    if (query.tokens().stream()
-        .anyMatch(t -> t.kind() == Kind.STRING && StatementTemplate.isRelativeDate(t.text()))) {
+    SparkText query = new SparkText(SqlText.parse(view.query(), Dialect.SPARK));
+    if (query.hasString(StatementTemplate::isRelativeDate)) {
       relations.preventCaching();
     }
     Optional<String> own =
         view.namespace().stream().findFirst().filter(n -> view.catalog().isEmpty());
-    QueryAnalysis inner =
-        new QueryAnalysis(query, own, relations, parameters, context, viewDepth + 1);
+    QueryAnalysis inner = new QueryAnalysis(own, relations, parameters, context, viewDepth + 1);
     SQLConf settings = SQLConf.get().clone();
     view.settings().forEach(settings::setConfString);
     LogicalPlan rows =
         SQLConf.withExistingConf(
             settings,
-            () -> viewColumns(name, view, inner.analyze(inner.parser(query.tokens()).query())));
+            () ->
+                viewColumns(
+                    name, view, inner.analyze(new SparkParser(query, parameters::slot).query())));
     if (ViewText.mysql(view).isEmpty()) {
       SparkSqlViews.mark(rows);
     } else if (CollationRule.unknownToSpark(rows).isPresent()) {

@@ -30,6 +30,6 @@ public record QueryPlan(
 
   /** Returns the optimized plan without its locks, or empty if its result depends on chance. */
   public Optional<LogicalPlan> withoutLocks() {
-    return optimized.deterministic() ? LockingClauses.remove(optimized) : Optional.empty();
+    return optimized.deterministic() ? LockedRelations.withoutLocks(optimized) : Optional.empty();
   }
 }

@@ -8,7 +8,6 @@ import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.LiftedStatement.Position;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.EngineContext;
@@ -102,7 +101,7 @@ public final class SqlPlanner {
         CatalystSetup.planningSettings(context.session().timeZone()),
         () ->
             ValueBudget.forPlanning(context)
-                .apply(() -> (QueryPlan) planner.plan(query.tokens(), planning)));
+                .apply(() -> (QueryPlan) planner.plan(query, planning)));
   }
 
   /** Returns the result columns of a statement whose arguments are unknown; none for DML. */
@@ -131,12 +130,12 @@ public final class SqlPlanner {
       Planning planning = new Planning(text, relations, parameters, context);
       SQLConf.withExistingConf(
           CatalystSetup.planningSettings(context.session().timeZone()),
-          () -> plan(template.tokens(), planning));
+          () -> plan(template.lifted().text(new BitSet()), planning));
     }
   }
 
-  private PlannedStatement plan(List<Token> tokens, Planning planning) {
-    return (planning.text().dialect() == Dialect.MYSQL ? mysql : spark).plan(tokens, planning);
+  private PlannedStatement plan(SqlText statement, Planning planning) {
+    return (planning.text().dialect() == Dialect.MYSQL ? mysql : spark).plan(statement, planning);
   }
 
   private CachedPlan find(SqlText text, StatementTemplate template, StatementContext context) {
@@ -188,7 +187,7 @@ public final class SqlPlanner {
             Warnings.collect(
                 (error, message) ->
                     warnings.add(new ClientSession.Condition("Warning", error, message)),
-                () -> constants.apply(() -> plan(template.restore(pinned), planning)));
+                () -> constants.apply(() -> plan(template.lifted().text(pinned), planning)));
       } catch (Exception failure) {
         constants.close();
         // Catalyst throws checked exceptions without declaring them.

@@ -1,7 +1,6 @@
 package io.arrowraft.sql.optimize;
 
-import io.arrowraft.sql.parser.text.Token;
-import java.util.List;
+import io.arrowraft.sql.parser.text.SqlText;
 
 /** Plans the queries and DML of one dialect. Thread-safe. */
 public interface StatementPlanner {
@@ -9,8 +8,8 @@ public interface StatementPlanner {
    * Returns the plan, which is cached and must not depend on the session except through {@code
    * planning}. It may be called several times for a statement, with fewer parameters each time.
    *
-   * @param tokens the statement, with {@code PARAMETER} tokens. {@code INSERT ... VALUES} always
+   * @param statement the statement with parameters for its values. {@code INSERT ... VALUES} always
    *     has one row here; see {@link BoundStatement#moreRows}
    */
-  PlannedStatement plan(List<Token> tokens, Planning planning);
+  PlannedStatement plan(SqlText statement, Planning planning);
 }

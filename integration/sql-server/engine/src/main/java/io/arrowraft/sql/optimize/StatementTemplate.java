@@ -4,9 +4,7 @@ import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.LiftedStatement;
 import io.arrowraft.sql.parser.text.LiftedStatement.Position;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import java.time.ZoneOffset;
-import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -55,14 +53,5 @@ record StatementTemplate(
     return word.length() >= "now".length()
         && "ntye".indexOf(Character.toLowerCase(word.charAt(0))) >= 0
         && DateTimeUtils.convertSpecialDate(word, ZoneOffset.UTC).isDefined();
-  }
-
-  List<Token> tokens() {
-    return restore(new BitSet());
-  }
-
-  /** Returns the tokens, with the literals of some slots put back. */
-  List<Token> restore(BitSet slots) {
-    return lifted.text(slots).tokens();
   }
 }

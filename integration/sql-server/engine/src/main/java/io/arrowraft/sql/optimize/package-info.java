@@ -5,13 +5,7 @@
  * the remaining template in {@code PlanCache}. On a miss, the dialect's {@link
  * io.arrowraft.sql.optimize.StatementPlanner} resolves it, and {@link
  * io.arrowraft.sql.optimize.Planning} optimizes it, with the few rules of {@code BlockOptimizer} if
- * it is simple. For Spark's dialect and for views, the steps are:
- *
- * <ol>
- *   <li>{@code SyntaxRewrites} and {@code LockingClauses} on the tokens, and {@code TokenParser};
- *   <li>{@code QueryRewrites} on the parsed plan;
- *   <li>the analyzer, with {@code QueryAnalysis} for tables and views.
- * </ol>
+ * it is simple.
  *
  * <p>Invariants:
  *

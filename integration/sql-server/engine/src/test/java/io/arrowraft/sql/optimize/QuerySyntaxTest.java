@@ -79,7 +79,8 @@ class QuerySyntaxTest {
         SELECT * FROM (t JOIN k) GROUP ==> SYNTAX
         """;
     mysql.check(cases);
-    spark.check(cases + "SELECT * FROM (SELECT id > 2 AS big FROM t) WHERE (big) ==> true");
+    mysql.check("SELECT id FROM t WHERE (g) ORDER BY id ==> 1;2");
+    spark.check(cases + "SELECT * FROM (SELECT id > 2 AS big FROM t) WHERE (big) ==> SYNTAX");
   }
 
   @Test
@@ -174,11 +175,6 @@ class QuerySyntaxTest {
     assertThat(locks("WITH w AS (SELECT * FROM t) SELECT * FROM w FOR UPDATE"))
         .containsExactly("t" + LockWaitPolicy.WAIT);
     mysql.check("SELECT * FROM t FOR UPDATE OF k ==> UNKNOWN_TABLE");
-    spark.check(
-        """
-        SELECT * FROM t FOR UPDATE OF k ==> UNKNOWN_TABLE
-        WITH w AS (SELECT * FROM t) SELECT * FROM w FOR UPDATE ==> UNSUPPORTED
-        """);
   }
 
   @Test
@@ -212,7 +208,6 @@ class QuerySyntaxTest {
         EXECUTE IMMEDIATE 'SELECT 1' ==> SYNTAX
         FROM t INSERT INTO k SELECT id, g ==> SYNTAX
         SELECT id FROM t WHERE id = 1 AND g = :p0 ==> SYNTAX
-        SELECT /*+ arrowraft_lock('0') */ id FROM t ==> SYNTAX
         """);
   }
 

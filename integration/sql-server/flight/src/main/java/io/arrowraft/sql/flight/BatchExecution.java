@@ -3,8 +3,8 @@ package io.arrowraft.sql.flight;
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.value.SqlValue;
+import io.arrowraft.sql.parser.text.PlaceholderRow;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.StatementResult;
@@ -27,9 +27,6 @@ final class BatchExecution {
   private final SqlSession sql;
   private final SqlText text;
   private final Upload upload;
-
-  /** The offsets of {@code (?, ?)} in {@code INSERT ... VALUES (?, ?)}. */
-  private record ValuesRow(int start, int end) {}
 
   BatchExecution(FlightSession session, SqlSession sql, SqlText text, Upload upload) {
     this.session = session;
@@ -95,7 +92,7 @@ final class BatchExecution {
   }
 
   private long runAll(List<SqlValue> first, List<SqlValue> second) {
-    Optional<ValuesRow> valuesRow = findValuesRow();
+    Optional<PlaceholderRow> valuesRow = PlaceholderRow.find(text);
     int width = text.placeholders();
     long count = 0;
     SqlText statement = text;
@@ -109,7 +106,7 @@ final class BatchExecution {
         row = row == first ? second : upload.nextArguments();
       }
       if (statement.placeholders() != arguments.size()) {
-        statement = repeat(valuesRow.orElseThrow(), arguments.size() / width);
+        statement = valuesRow.orElseThrow().repeat(arguments.size() / width);
       }
       count += count(sql.execute(statement, arguments));
     }
@@ -120,39 +117,5 @@ final class BatchExecution {
     long bySize = GROUP_BYTES_MAX / (upload.rowBytes() + text.source().length());
     int byArguments = GROUP_ARGUMENTS_MAX / text.placeholders();
     return Math.max(1, Math.min(GROUP_ROWS_MAX, Math.min(bySize, byArguments)));
-  }
-
-  /**
-   * Returns the row of an {@code INSERT} if it consists only of the statement's placeholders. Other
-   * expressions could depend on the earlier rows of the batch, as a subquery does.
-   */
-  private Optional<ValuesRow> findValuesRow() {
-    List<Token> tokens = text.tokens();
-    if (!text.keyword(0).equals("INSERT") || tokens.stream().anyMatch(each -> each.is("SELECT"))) {
-      return Optional.empty();
-    }
-    int open = 0;
-    while (tokens.get(open + 1).kind() != Token.Kind.PLACEHOLDER) {
-      open++;
-    }
-    int close = open + 2 * text.placeholders();
-    boolean matches =
-        text.token(open - 1).is("VALUES")
-            && text.token(open).is("(")
-            && text.token(close).is(")")
-            && !text.token(close + 1).is(",");
-    for (int i = open + 1; matches && i < close; i += 2) {
-      matches = text.token(i).kind() == Token.Kind.PLACEHOLDER;
-    }
-    return matches
-        ? Optional.of(new ValuesRow(text.token(open).start(), text.token(close).end()))
-        : Optional.empty();
-  }
-
-  private SqlText repeat(ValuesRow row, int times) {
-    String source = text.source();
-    String more = ("," + source.substring(row.start(), row.end())).repeat(times - 1);
-    return SqlText.parse(
-        source.substring(0, row.end()) + more + source.substring(row.end()), text.dialect());
   }
 }

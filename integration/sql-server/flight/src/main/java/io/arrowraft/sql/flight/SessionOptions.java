@@ -3,11 +3,12 @@ package io.arrowraft.sql.flight;
 import static org.apache.arrow.flight.SessionOptionValueFactory.makeSessionOptionValue;
 
 import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.parser.text.Token;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.arrow.flight.NoOpSessionOptionValueVisitor;
 import org.apache.arrow.flight.SessionOptionValue;
@@ -31,6 +32,9 @@ final class SessionOptions {
     options.put(CATALOG, makeSessionOptionValue(""));
     options.put(SCHEMA, makeSessionOptionValue(sql.state().database().orElse("")));
     options.put("autocommit", makeSessionOptionValue(sql.isAutocommit()));
+    options.put(
+        "arrowraft_dialect",
+        makeSessionOptionValue(sql.state().dialect().name().toLowerCase(Locale.ROOT)));
     options.put("in_transaction", makeSessionOptionValue(sql.inTransaction()));
     options.put("warning_count", makeSessionOptionValue((long) sql.warningCount()));
     for (String name : REPORTED_VARIABLES) {
@@ -77,7 +81,7 @@ final class SessionOptions {
       return ErrorValue.INVALID_NAME;
     }
     try {
-      String literal = text == null ? "DEFAULT" : Token.of(Token.Kind.STRING, text).sql();
+      String literal = text == null ? "DEFAULT" : SqlQuoting.string(text);
       sql.execute("SET @@session." + name + " = " + literal);
       return null;
     } catch (SqlException failure) {

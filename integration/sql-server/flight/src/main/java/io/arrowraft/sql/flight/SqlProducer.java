@@ -6,7 +6,6 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.arrowraft.sql.SqlSession;
-import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.grpc.Context;
 import java.util.List;
@@ -111,9 +110,9 @@ final class SqlProducer extends ActionProducer {
   public FlightInfo getFlightInfoStatement(
       CommandStatementQuery command, CallContext context, FlightDescriptor descriptor) {
     StatementCalls calls = new StatementCalls(session());
-    SqlText text = SqlText.parse(command.getQuery(), Dialect.SPARK);
     return execute(
-        command.getTransactionId(), sql -> calls.query(sql, text, List.of(), descriptor));
+        command.getTransactionId(),
+        sql -> calls.query(sql, sql.state().parse(command.getQuery()), List.of(), descriptor));
   }
 
   /** A prepared statement runs in the session's current transaction, whichever that is. */

@@ -4,16 +4,17 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.arrowraft.sql.PreparedSql;
 import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.value.SqlValue;
-import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.StatementResult;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightEndpoint;
@@ -29,6 +30,7 @@ import org.apache.spark.sql.types.DataTypes;
 /** Runs, describes and prepares the statements of one session. */
 record StatementCalls(FlightSession session) {
   private static final Schema NO_COLUMNS = new Schema(List.of());
+  private static final Pattern DOUBLE_QUOTED = Pattern.compile("\"((?:[^\"]|\"\")*+)\"");
 
   /** The statements whose columns are known only when they run, and that have no effect. */
   private static final Set<String> DESCRIBED_BY_RUNNING = Set.of("SHOW", "DESCRIBE", "DESC");
@@ -97,15 +99,12 @@ record StatementCalls(FlightSession session) {
     if (!source.startsWith("DROP TABLE \"")) {
       return source;
     }
-    return SqlText.join(
-        SqlText.parse(source, Dialect.SPARK).tokens().stream()
-            .map(token -> token.kind() == Token.Kind.STRING ? asName(token, source) : token)
-            .toList());
-  }
-
-  private static Token asName(Token string, String source) {
-    String quoted = source.substring(string.start() + 1, string.end() - 1);
-    return string.with(Token.Kind.QUOTED_NAME, quoted.replace("\"\"", "\""));
+    return DOUBLE_QUOTED
+        .matcher(source)
+        .replaceAll(
+            name ->
+                Matcher.quoteReplacement(
+                    SqlQuoting.identifier(name.group(1).replace("\"\"", "\""))));
   }
 
   /** Stores the arguments for the next execution of a prepared statement as a query. */

@@ -35,8 +35,10 @@ class FlightMetadataIT {
   static void createTables() {
     CLIENT.run(
         "CREATE TABLE orders (id BIGINT PRIMARY KEY, total DECIMAL(10, 2))",
+        "SET arrowraft_dialect = 'mysql'",
         "CREATE TABLE order_lines (line INT, order_id BIGINT, PRIMARY KEY (order_id, line),"
             + " CONSTRAINT of_order FOREIGN KEY (order_id) REFERENCES orders (id) ON DELETE CASCADE)",
+        "SET arrowraft_dialect = DEFAULT",
         "CREATE VIEW totals AS SELECT total FROM orders");
   }
 

@@ -137,6 +137,7 @@ class FlightStatementsIT {
     assertThat(client.rows("SELECT count(*), sum(id - n) FROM t")).containsExactly("1201|1");
     assertThat(executeMany("UPDATE t SET n = 10 * n + ? WHERE id = 1", 1, IntStream.of(1, 2, 3)))
         .isEqualTo(3);
+    client.run("SET arrowraft_dialect = 'mysql'");
     executeMany(
         "INSERT INTO t VALUES (?, ?) ON DUPLICATE KEY UPDATE n = n + 1", 2, IntStream.of(1, 1));
     assertThat(client.rows("SELECT n FROM t WHERE id = 1")).containsExactly("125");

@@ -28,7 +28,7 @@ final class InteractiveShell {
   private static final Set<String> HELP_COMMANDS = Set.of("help", "?", "\\h", "\\?");
   private static final String HELP =
       """
-      Type Spark SQL. A statement can span several lines.
+      Type SQL in MySQL's dialect. A statement can span several lines.
 
         ;        Ends a statement and runs it.
         \\G       Ends a statement and prints each column on its own line.
@@ -38,6 +38,7 @@ final class InteractiveShell {
         exit     Leaves the shell and rolls back an open transaction. Ctrl-D does the same.
 
       To explore: SHOW DATABASES; USE name; SHOW TABLES; DESCRIBE name;
+      To write Spark SQL: SET arrowraft_dialect = 'spark';
       Statements commit automatically, except between BEGIN and COMMIT. The prompt then shows *.
       """;
 
@@ -55,7 +56,7 @@ final class InteractiveShell {
     this.connection = connection;
     this.terminal = terminal;
     out = terminal.writer();
-    runner = new StatementRunner(connection, format, out);
+    runner = StatementRunner.start(connection, format, out);
     completer = new SqlCompleter(connection);
     reader =
         LineReaderBuilder.builder()
@@ -128,7 +129,12 @@ final class InteractiveShell {
   private void runAll(String input) {
     interrupted = false;
     StatementSplitter splitter = new StatementSplitter();
-    List<Statement> statements = input.lines().map(splitter::add).flatMap(List::stream).toList();
+    List<Statement> statements =
+        input
+            .lines()
+            .map(line -> splitter.add(line, runner.dialect()))
+            .flatMap(List::stream)
+            .toList();
     for (int i = 0; i < statements.size(); i++) {
       boolean succeeded = run(statements.get(i));
       int remaining = statements.size() - i - 1;
@@ -185,7 +191,7 @@ final class InteractiveShell {
   }
 
   /** Continues the input until a statement ends, and splits it into names for completion. */
-  private static final class StatementParser extends DefaultParser {
+  private final class StatementParser extends DefaultParser {
     StatementParser() {
       setQuoteChars(new char[0]);
       setEscapeChars(null);
@@ -197,7 +203,7 @@ final class InteractiveShell {
           EXIT_COMMANDS.contains(command(input)) || HELP_COMMANDS.contains(command(input));
       if (context == ParseContext.ACCEPT_LINE && !isCommand) {
         StatementSplitter splitter = new StatementSplitter();
-        input.lines().forEach(splitter::add);
+        input.lines().forEach(line -> splitter.add(line, runner.dialect()));
         if (splitter.isIncomplete()) {
           throw new EOFError(-1, -1, "The statement has no terminator.");
         }

@@ -47,7 +47,7 @@ public final class ShellTraining {
                 "root",
                 "",
                 Optional.empty())) {
-      new StatementRunner(connection, Format.table, new PrintWriter(Writer.nullWriter()))
+      StatementRunner.start(connection, Format.table, new PrintWriter(Writer.nullWriter()))
           .run(new Statement("SELECT NULL", 1, false));
     }
   }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -210,15 +211,24 @@ public final class SqlConnection implements AutoCloseable {
 
   /** Queries the state of the session. */
   public State state() {
+    Map<String, SessionOptionValue> options = sessionOptions();
+    return new State(
+        Optional.of(text(options.get("schema"))).filter(name -> !name.isEmpty()),
+        Boolean.parseBoolean(text(options.get("in_transaction"))),
+        Integer.parseInt(text(options.get("warning_count"))));
+  }
+
+  /** Queries the dialect of the session. */
+  ShellDialect dialect() {
+    return ShellDialect.valueOf(
+        text(sessionOptions().get(ShellDialect.VARIABLE)).toUpperCase(Locale.ROOT));
+  }
+
+  private Map<String, SessionOptionValue> sessionOptions() {
     try {
-      Map<String, SessionOptionValue> options =
-          client
-              .getSessionOptions(new GetSessionOptionsRequest(), SHORT_TIMEOUT)
-              .getSessionOptions();
-      return new State(
-          Optional.of(text(options.get("schema"))).filter(name -> !name.isEmpty()),
-          Boolean.parseBoolean(text(options.get("in_transaction"))),
-          Integer.parseInt(text(options.get("warning_count"))));
+      return client
+          .getSessionOptions(new GetSessionOptionsRequest(), SHORT_TIMEOUT)
+          .getSessionOptions();
     } catch (FlightRuntimeException failure) {
       throw SqlFailure.of(failure);
     }

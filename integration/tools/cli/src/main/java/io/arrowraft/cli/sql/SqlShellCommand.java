@@ -123,7 +123,7 @@ public final class SqlShellCommand implements Callable<Integer> {
     PrintWriter out = new PrintWriter(System.out, false, UTF_8);
     try (BufferedReader script = openScript();
         SqlConnection connection = server.connect()) {
-      StatementRunner runner = new StatementRunner(connection, format, out);
+      StatementRunner runner = StatementRunner.start(connection, format, out);
       int code = runScript(script, runner);
       if (code != DISCONNECTED && connection.state().inTransaction()) {
         report("The script ended within a transaction, which was rolled back.");
@@ -151,7 +151,7 @@ public final class SqlShellCommand implements Callable<Integer> {
     }
     while (true) {
       List<Statement> complete =
-          line == null ? splitter.finish().stream().toList() : splitter.add(line);
+          line == null ? splitter.finish().stream().toList() : splitter.add(line, runner.dialect());
       for (Statement statement : complete) {
         try {
           runner.run(statement);

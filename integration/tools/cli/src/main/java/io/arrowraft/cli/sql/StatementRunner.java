@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
@@ -17,14 +18,26 @@ final class StatementRunner {
   private final PrintWriter out;
   private volatile boolean cancelled;
   private long printedRows;
+  private ShellDialect dialect = ShellDialect.MYSQL;
 
   /** The number of rows that a statement returned, or else changed. */
   record Outcome(boolean isQuery, long rows) {}
 
-  StatementRunner(SqlConnection connection, Format format, PrintWriter out) {
+  private StatementRunner(SqlConnection connection, Format format, PrintWriter out) {
     this.connection = connection;
     this.format = format;
     this.out = out;
+  }
+
+  /** Switches a new session, which Flight SQL opens in Spark's dialect, to MySQL's. */
+  static StatementRunner start(SqlConnection connection, Format format, PrintWriter out) {
+    connection.execute("SET " + ShellDialect.VARIABLE + " = 'mysql'");
+    return new StatementRunner(connection, format, out);
+  }
+
+  /** Returns the dialect in which the server reads the next statement. */
+  ShellDialect dialect() {
+    return dialect;
   }
 
   /**
@@ -37,6 +50,9 @@ final class StatementRunner {
     cancelled = false;
     SqlConnection.Result result = connection.execute(statement.sql());
     if (!result.hasRows()) {
+      if (statement.sql().toLowerCase(Locale.ROOT).contains(ShellDialect.VARIABLE)) {
+        dialect = connection.dialect();
+      }
       return new Outcome(false, result.affectedRows());
     }
     List<Field> columns = result.schema().getFields();

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Splits a script into statements, one line at a time. It knows just enough of Spark SQL to ignore
- * the terminators in strings, quoted names and comments.
+ * Splits a script into statements, one line at a time. It knows just enough of each dialect to
+ * ignore the terminators in strings, quoted names and comments.
  */
 final class StatementSplitter {
   /**
@@ -20,6 +20,7 @@ final class StatementSplitter {
   /** The current statement so far. Comments before its first token are omitted. */
   private final StringBuilder text = new StringBuilder();
 
+  private ShellDialect dialect = ShellDialect.MYSQL;
   private int line;
   private int startLine;
   private int commentDepth;
@@ -30,7 +31,8 @@ final class StatementSplitter {
   private boolean hasEscapes;
 
   /** Reads the next line, and returns the statements that end on it. */
-  List<Statement> add(String input) {
+  List<Statement> add(String input, ShellDialect sessionDialect) {
+    dialect = sessionDialect;
     line++;
     List<Statement> statements = new ArrayList<>();
     int position = 0;
@@ -57,10 +59,16 @@ final class StatementSplitter {
     return statements;
   }
 
-  private static boolean startsToken(String input, int position) {
+  private boolean startsToken(String input, int position) {
     return !Character.isWhitespace(input.charAt(position))
-        && !input.startsWith("--", position)
-        && !input.startsWith("/*", position);
+        && !dialect.startsLineComment(input, position)
+        && !startsBlockComment(input, position);
+  }
+
+  private boolean startsBlockComment(String input, int position) {
+    return commentDepth > 0
+        ? dialect.startsNestedComment(input, position)
+        : input.startsWith("/*", position) && !dialect.startsVersionedComment(input, position);
   }
 
   private int inQuotes(String input, int position) {
@@ -75,8 +83,8 @@ final class StatementSplitter {
 
   private int outsideQuotes(String input, int position) {
     char next = input.charAt(position);
-    if (input.startsWith("/*", position)) {
-      commentDepth += commentDepth > 0 && input.startsWith("/*+", position) ? 0 : 1;
+    if (startsBlockComment(input, position)) {
+      commentDepth++;
       return position + 2;
     }
     if (commentDepth > 0) {
@@ -84,21 +92,14 @@ final class StatementSplitter {
       commentDepth -= closes ? 1 : 0;
       return position + (closes ? 2 : 1);
     }
-    if (input.startsWith("--", position)) {
+    if (dialect.startsLineComment(input, position)) {
       return input.length();
     }
     if (next == '\'' || next == '"' || next == '`') {
       quote = next;
-      hasEscapes = next != '`' && !followsRawPrefix(input, position);
+      hasEscapes = next != '`' && !dialect.startsRawString(input, position);
     }
     return position + 1;
-  }
-
-  /** Returns whether a quote starts a raw string, as in {@code r'\d'}. */
-  private static boolean followsRawPrefix(String input, int position) {
-    return position > 0
-        && Character.toLowerCase(input.charAt(position - 1)) == 'r'
-        && (position == 1 || !Character.isUnicodeIdentifierPart(input.charAt(position - 2)));
   }
 
   /** Returns whether the input so far ends within a statement or a comment. */

@@ -97,13 +97,44 @@ class SqlShellIT {
   }
 
   @Test
+  void createsAForeignKeyToAStringKey() {
+    Outcome outcome =
+        sql(
+            "--format=csv",
+            "-e",
+            """
+            CREATE TABLE p (k VARCHAR(9) PRIMARY KEY);
+            CREATE TABLE c (k VARCHAR(9), FOREIGN KEY (k) REFERENCES p (k));
+            INSERT INTO p VALUES ('a');
+            INSERT INTO c VALUES ('A');
+            SELECT p.k FROM p JOIN c ON c.k = p.k;
+            INSERT INTO c VALUES ('b');""");
+    assertThat(outcome.out()).isEqualTo("k\na\n");
+    assertThat(outcome.err()).startsWith("arrowraft: line 6: ERROR 1452");
+  }
+
+  @Test
+  void startsInMySqlsDialectAndFollowsAChangeOfDialect() {
+    Outcome outcome =
+        sql(
+            "--format=csv",
+            "-e",
+            """
+            SELECT length('é') # MySQL's length counts bytes;
+              AS n;
+            SET arrowraft_dialect = 'spark';
+            SELECT length('é') /* /* nested */ ; */ AS n;""");
+    assertThat(outcome).isEqualTo(new Outcome(0, "n\n2\nn\n1\n", ""));
+  }
+
+  @Test
   void jsonFormatsEveryType() {
     Outcome outcome =
         sql(
             "--format=json",
             "-e",
             """
-            SET time_zone = '+02:00';
+            SET time_zone = '+02:00', arrowraft_dialect = 'spark';
             SELECT true a, 0.00000001 b, double('NaN') c, X'00FF' d, DATE '1969-12-31' e,
               TIMESTAMP '2024-01-02 03:04:05.5Z' f, TIMESTAMP_NTZ '1960-01-02 03:04:00.25' g,
               array(map(1, named_struct('s', '"', 'n', NULL))) h, parse_json('[1, "x"]') i""");

@@ -11,9 +11,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StatementSplitterTest {
   private static List<Statement> split(String script) {
+    return split(script, ShellDialect.SPARK);
+  }
+
+  private static List<Statement> split(String script, ShellDialect dialect) {
     StatementSplitter splitter = new StatementSplitter();
     List<Statement> statements = new ArrayList<>();
-    script.lines().map(splitter::add).forEach(statements::addAll);
+    script.lines().map(line -> splitter.add(line, dialect)).forEach(statements::addAll);
     splitter.finish().ifPresent(statements::add);
     return statements;
   }
@@ -45,5 +49,21 @@ class StatementSplitterTest {
   @Test
   void unclosedCommentDoesNotSilentlyHideStatements() {
     assertThat(split("/* a\nDELETE FROM t;")).extracting(Statement::sql).containsExactly("/*");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT 1 # it's;\n+ 2",
+        "SELECT 1 -- it's;\n+ 2",
+        "SELECT 1--1",
+        "SELECT /* ; /* ' */ 1",
+        "SELECT r'\\';'",
+        "/*!40101 SET NAMES utf8 */"
+      })
+  void followsMySqlsRulesForCommentsAndStrings(String sql) {
+    assertThat(split(sql + "; END", ShellDialect.MYSQL))
+        .extracting(Statement::sql)
+        .containsExactly(sql, "END");
   }
 }

@@ -5,6 +5,8 @@ import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.local.LocalExecutor;
 import io.arrowraft.sql.optimize.QueryPlan;
+import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.ExternalFeatures;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.RowStream;
@@ -188,7 +190,7 @@ public final class QueryRouter implements AutoCloseable {
    * @return empty if the statement does nothing of that kind
    */
   public Optional<StatementResult> executeExternal(SqlText text, StatementContext context) {
-    Optional<String> feature = ExternalAccess.feature(text);
+    Optional<String> feature = ExternalFeatures.usedBy(text);
     if (feature.isEmpty()) {
       return Optional.empty();
     }
@@ -198,6 +200,10 @@ public final class QueryRouter implements AutoCloseable {
           feature.get(), SqlSettings.SPARK_EXTERNAL_ACCESS.key());
     }
     context.session().user().require(Privilege.ADMIN, null, null);
+    if (text.dialect() != Dialect.SPARK) {
+      throw SqlError.UNSUPPORTED.exception(
+          "%s requires Spark's dialect. Run SET arrowraft_dialect = 'spark'.", feature.get());
+    }
     // Spark cannot join the session's transaction.
     boolean autocommit =
         context.session() instanceof ClientSession session && session.transaction().isAutocommit();

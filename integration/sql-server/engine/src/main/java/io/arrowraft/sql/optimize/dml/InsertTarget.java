@@ -8,6 +8,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.optimize.WritePlan;
+import io.arrowraft.sql.optimize.WritePlan.ColumnInput;
 import io.arrowraft.sql.optimize.WritePlan.OnDuplicate;
 import io.arrowraft.sql.optimize.WritePlan.Upsert;
 import io.arrowraft.sql.optimize.WritePlan.Values;
@@ -78,6 +79,20 @@ public final class InsertTarget {
   /** Returns the position in the table of each inserted value. */
   public List<Integer> columns() {
     return columns;
+  }
+
+  /** Adds a value of type {@code V} to a select list, converted by the rules of a dialect. */
+  @FunctionalInterface
+  public interface ValueBinder<V> {
+    ColumnInput bind(TableSchema table, int column, V value);
+  }
+
+  /** Binds the values of a row, or the columns of a query, to the inserted columns by position. */
+  public <V> List<ColumnInput> bindValues(List<V> values, ValueBinder<V> binder) {
+    requireCount(values.size());
+    return IntStream.range(0, values.size())
+        .mapToObj(i -> binder.bind(table, columns.get(i), values.get(i)))
+        .toList();
   }
 
   public void requireCount(int values) {

@@ -1,10 +1,7 @@
 /**
- * Plans the DML of Spark's dialect as queries. Spark's own rules need a connector's batch write and
- * do not parse upserts or joins, so this package reads the clauses from tokens and passes only
- * queries and expressions to Catalyst.
- *
- * <p>Read {@code SparkPlanner}, then {@code InsertPlanning} with {@code UpsertPlanning}, and {@code
- * ChangePlanning}. {@code SelectList} builds the projection that they all share.
+ * Plans the DML of both dialects as queries that compute the values to write. A dialect's binder
+ * resolves expressions and converts them by its own rules. This package looks up the targets,
+ * requires the privileges, and builds the plan.
  *
  * <ol>
  *   <li>Every value is converted to its column's type in the query.
@@ -12,6 +9,6 @@
  *       returns only their keys and their new values.
  * </ol>
  *
- * <p>Threading: {@code SparkPlanner} is thread-safe. The other classes plan one statement.
+ * <p>Threading: each object plans one statement, on its thread.
  */
 package io.arrowraft.sql.optimize.dml;

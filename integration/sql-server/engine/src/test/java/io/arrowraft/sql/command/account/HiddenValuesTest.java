@@ -40,8 +40,12 @@ final class HiddenValuesTest {
       String upsert = "INSERT INTO t VALUES (1, 'x') ON DUPLICATE KEY UPDATE s = ";
       user.fails(SqlError.TABLE_ACCESS_DENIED, upsert + "raise_error(s)");
       user.run("SET arrowraft_dialect = 'spark'");
-      user.fails(SqlError.TABLE_ACCESS_DENIED, upsert + "raise_error(IDENTIFIER('s'))");
-      user.fails(SqlError.TABLE_ACCESS_DENIED, upsert + "raise_error(to_json(struct(*)))");
+      user.fails(SqlError.TABLE_ACCESS_DENIED, "UPDATE t SET s = raise_error(IDENTIFIER('s'))");
+      user.fails(SqlError.TABLE_ACCESS_DENIED, "UPDATE t SET s = raise_error(to_json(struct(*)))");
+      user.fails(SqlError.TABLE_ACCESS_DENIED, "UPDATE t SET id = IDENTIFIER('s' || '')");
+      user.fails(SqlError.TABLE_ACCESS_DENIED, "UPDATE t SET id = (SELECT s)");
+      user.fails(SqlError.TABLE_ACCESS_DENIED, "DELETE FROM t WHERE s = 'secret'");
+      user.run("UPDATE t SET id = 2 - 1");
       user.run("SET arrowraft_dialect = DEFAULT");
       assertThat(user.fails(SqlError.CHECK_VIOLATED, "ALTER TABLE t ADD CHECK (s = '')"))
           .doesNotContain("secret");

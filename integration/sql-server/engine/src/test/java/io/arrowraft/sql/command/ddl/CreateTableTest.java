@@ -134,7 +134,8 @@ class CreateTableTest {
               "s = 'ax'",
               "b = X'01'",
               "f = 10")) {
-        spark.fails(SqlError.CHECK_VIOLATED, "INSERT INTO t SET " + value);
+        spark.fails(
+            SqlError.CHECK_VIOLATED, "INSERT INTO t (" + value.replace(" = ", ") VALUES (") + ")");
       }
     }
   }

@@ -270,8 +270,9 @@ class SparkRouteIT {
   void settingLetsOnlyAdministratorsReadFiles(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("ids.csv"), "13\n");
     String sql = "SELECT kind FROM csv.`" + file + "` JOIN events ON id = _c0";
+    assertThat(session.fails(SqlError.UNSUPPORTED, sql)).contains("Spark's dialect");
+    session.run("SET arrowraft_dialect = 'spark'");
     assertThat(session.rows(sql)).containsExactly("3");
-
     session.run("BEGIN");
     session.fails(SqlError.UNSUPPORTED, sql);
     try (TestSession other =
@@ -332,6 +333,7 @@ class SparkRouteIT {
   @Test
   void externalAccessDoesNotSubstituteVariables(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("ids.csv"), "13\n");
+    session.run("SET arrowraft_dialect = 'spark'");
     assertThat(session.rows("SELECT '${env:PATH}' FROM csv.`" + file + "`"))
         .containsExactly("${env:PATH}");
   }

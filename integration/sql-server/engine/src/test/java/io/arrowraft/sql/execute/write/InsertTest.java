@@ -214,7 +214,7 @@ final class InsertTest extends WriteFixture {
       spark.run(
           "CREATE TABLE t (id INT PRIMARY KEY, a ARRAY<BIGINT>, s STRUCT<x: INT>, m MAP<STRING, DATE>)",
           "INSERT INTO t VALUES (0, array(1, 2), named_struct('x', 1), map('k', DATE '2024-01-02'))",
-          "INSERT INTO t (id, a) VALUES (0, array(3)) ON DUPLICATE KEY UPDATE a = concat(a, VALUES(a))");
+          "UPDATE t SET a = concat(a, array(3)) WHERE id = 0");
       assertThat(spark.rows("SELECT * FROM t"))
           .containsExactly("0|[1, 2, 3]|{1}|{k -> 2024-01-02}");
     }

@@ -83,6 +83,9 @@ public final class LiftedStatement {
       rows.add(tokens.subList(open, end));
     } while (text.token(end).is(",") && text.token(end + 1).is("("));
     List<Token> tail = tokens.subList(end, tokens.size());
+    if (isPartOfQuery(text, first, end)) {
+      return List.of(new LiteralLifter(text, tokens, values).lift(/* row= */ -1)).iterator();
+    }
     return rows.stream()
         .map(
             row -> {
@@ -96,7 +99,7 @@ public final class LiftedStatement {
   }
 
   /** Returns the position of the first row of {@code INSERT ... VALUES}, or -1. */
-  private static int firstRow(SqlText text) {
+  static int firstRow(SqlText text) {
     if (!text.token(0).is("INSERT") && !text.token(0).is("REPLACE")) {
       return -1;
     }
@@ -114,6 +117,27 @@ public final class LiftedStatement {
       }
     }
     return -1;
+  }
+
+  /**
+   * Returns whether the rows from {@code first} to before {@code end} are not inserted as they are.
+   * Spark's grammar allows that, as in {@code INSERT INTO t VALUES (1), (2) LIMIT 1}.
+   */
+  static boolean isPartOfQuery(SqlText text, int first, int end) {
+    return text.dialect() == Dialect.SPARK
+        && (end < text.tokens().size() || !followsTarget(text, first));
+  }
+
+  /** Returns whether only {@code INSERT INTO [TABLE] t [(a, b)] VALUES} precedes a row. */
+  private static boolean followsTarget(SqlText text, int row) {
+    int next = text.token(2).is("TABLE") ? 4 : 3;
+    while (text.token(next).is(".")) {
+      next += 2;
+    }
+    if (text.token(next).is("(")) {
+      next = SqlText.closing(text.tokens(), next) + 1;
+    }
+    return next + 1 == row;
   }
 
   /** Returns a key that is equal only for the same tokens, options and text of the select lists. */

@@ -255,13 +255,6 @@ public final class SqlText {
     return tokens.size();
   }
 
-  /** Returns the tokens of constant text, for a rewrite. They have no position. */
-  public static List<Token> fragment(String sql) {
-    return parse(sql, Dialect.SPARK).tokens.stream()
-        .map(token -> Token.of(token.kind(), token.text()))
-        .toList();
-  }
-
   /** Joins tokens to text without comments, in which literals have a standard form. */
   public static String join(List<Token> tokens) {
     StringJoiner text = new StringJoiner(" ");
