@@ -92,7 +92,8 @@ final class JobCodec {
               .setSameDefinition(swap.sameDefinition())
               .setOnlyIfEmpty(swap.onlyIfEmpty())
               .setReplacedTableId(swap.replacedTableId())
-              .setRestoredOver(swap.restoredOver());
+              .setRestoredOver(swap.restoredOver())
+              .setAltersTable(swap.altersTable());
       swap.unchangedSince().map(Timestamp::value).ifPresent(fields::setUnchangedSince);
     } else {
       out.getAlterBuilder()
@@ -124,7 +125,8 @@ final class JobCodec {
               swap.getReplacedTableId(),
               StoredMessages.optional(swap.hasUnchangedSince(), swap.getUnchangedSince())
                   .map(Timestamp::new),
-              swap.getRestoredOver());
+              swap.getRestoredOver(),
+              swap.getAltersTable());
       case KIND_NOT_SET -> throw StoredMessages.unknown("kind of change");
     };
   }

@@ -43,8 +43,7 @@ record JobStep(Job job, TableSchema schema) {
     }
     if (job.change() instanceof SchemaChange.Swap swap) {
       requireStagedFor(swap, before);
-      // Rows that derive from the table may be those of an ALTER TABLE that drops a key.
-      if (!swap.isRestore() && swap.unchangedSince().isEmpty()) {
+      if (!swap.isRestore() && !swap.altersTable()) {
         ReplacedForeignKeys.requireKept(before, swap.staged());
       }
     } else if (job.change() instanceof SchemaChange.Replace replace) {

@@ -214,6 +214,8 @@ public sealed interface SchemaChange {
    * @param unchangedSince the timestamp after which no row of the table may have been written
    * @param restoredOver if the staging table holds an earlier state of the table, the schema
    *     version that the table must still have; otherwise 0
+   * @param altersTable whether the staging table's schema is the result of an {@code ALTER TABLE},
+   *     which may have dropped foreign keys or renamed their columns
    */
   record Swap(
       TableSchema staged,
@@ -222,7 +224,8 @@ public sealed interface SchemaChange {
       boolean onlyIfEmpty,
       long replacedTableId,
       Optional<Timestamp> unchangedSince,
-      long restoredOver)
+      long restoredOver,
+      boolean altersTable)
       implements SchemaChange {
     boolean isRestore() {
       return restoredOver != 0;

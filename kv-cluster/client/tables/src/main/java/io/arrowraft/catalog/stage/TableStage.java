@@ -62,6 +62,12 @@ import java.util.concurrent.CompletableFuture;
 public final class TableStage {
   private static final int PAGE = 1024;
 
+  private enum Replacement {
+    ORDINARY,
+    IF_EMPTY,
+    ALTERATION
+  }
+
   private final TableStages tables;
   private final Transactions transactions;
   private final TableSchema schema;
@@ -243,7 +249,8 @@ public final class TableStage {
    *     since been altered, truncated, replaced or re-created
    */
   public CompletableFuture<Void> replace() {
-    return swap(false, sourceTableId(), Optional.empty()).thenAccept(TableStage::requireAccepted);
+    return swap(Replacement.ORDINARY, sourceTableId(), Optional.empty())
+        .thenAccept(TableStage::requireAccepted);
   }
 
   /** Same as {@link #replace}, for an earlier state of a table whose schema is {@code current}. */
@@ -255,7 +262,8 @@ public final class TableStage {
             false,
             current.tableId(),
             Optional.empty(),
-            current.schemaVersion()))
+            current.schemaVersion(),
+            /* altersTable= */ false))
         .thenAccept(TableStage::requireAccepted);
   }
 
@@ -280,7 +288,7 @@ public final class TableStage {
    * whether the table was replaced, which it is not if the user's grants only allow it to insert.
    */
   public CompletableFuture<Boolean> replaceIfEmpty() {
-    return swap(true, sourceTableId(), Optional.empty())
+    return swap(Replacement.IF_EMPTY, sourceTableId(), Optional.empty())
         .thenApply(Optional::isEmpty)
         .exceptionallyCompose(
             failure ->
@@ -299,13 +307,27 @@ public final class TableStage {
    * @return whether the table was replaced
    */
   public CompletableFuture<Boolean> replaceIfUnchanged(long tableId, Timestamp readAt) {
+    return swapIfUnchanged(Replacement.ORDINARY, tableId, readAt);
+  }
+
+  /**
+   * Same as {@link #replaceIfUnchanged}, for an {@code ALTER TABLE} that copies the rows. A
+   * replacement must keep the table's foreign keys, whereas an alteration drops those that the
+   * staged schema omits.
+   */
+  public CompletableFuture<Boolean> alterIfUnchanged(long tableId, Timestamp readAt) {
+    return swapIfUnchanged(Replacement.ALTERATION, tableId, readAt);
+  }
+
+  private CompletableFuture<Boolean> swapIfUnchanged(
+      Replacement replacement, long tableId, Timestamp readAt) {
     return transactions
         .timestamp()
         .thenCompose(
             now -> {
               require(
                   !readAt.isAfter(now), "cannot have been read at the future timestamp " + readAt);
-              return swap(false, tableId, Optional.of(readAt));
+              return swap(replacement, tableId, Optional.of(readAt));
             })
         .thenApply(Optional::isEmpty);
   }
@@ -336,16 +358,17 @@ public final class TableStage {
    * if the change was rejected, or empty if it succeeded.
    */
   private CompletableFuture<Optional<String>> swap(
-      boolean onlyIfEmpty, long replacedTableId, Optional<Timestamp> unchangedSince) {
+      Replacement replacement, long replacedTableId, Optional<Timestamp> unchangedSince) {
     return swap(
         new SchemaChange.Swap(
             schema,
             reclaim,
             sourceTableId() != 0,
-            onlyIfEmpty,
+            replacement == Replacement.IF_EMPTY,
             replacedTableId,
             unchangedSince,
-            0));
+            0,
+            replacement == Replacement.ALTERATION));
   }
 
   private CompletableFuture<Optional<String>> swap(SchemaChange.Swap change) {

@@ -86,7 +86,7 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table, boolean altering
             stage -> {
               if (!schemas.catalog().existingTable(before.tableName()).equals(before)
                   || !schemas.change(
-                      stage.replaceIfUnchanged(
+                      stage.alterIfUnchanged(
                           before.tableId(), schemas.context().reader().timestamp()))) {
                 throw SqlError.DEADLOCK.exception(
                     "Table %s was not altered, because it was modified while its rows were copied. Pause its writers and retry.",

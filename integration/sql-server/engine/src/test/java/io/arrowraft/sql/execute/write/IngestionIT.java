@@ -1,8 +1,13 @@
 package io.arrowraft.sql.execute.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.catalog.stage.TableStage;
+import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.execute.write.Ingestion.Mode;
@@ -12,6 +17,7 @@ import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlCommand;
 import io.arrowraft.sql.testing.RestrictedUser;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +125,29 @@ final class IngestionIT extends WriteFixture {
     sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO t VALUES (9)");
     sql.run("ALTER TABLE t DROP CONSTRAINT t_ibfk_1");
     assertThat(ingest(Mode.REPLACE, rows(9, 10, 1))).isEqualTo(1);
+  }
+
+  @Test
+  void onlyAnAlterationDropsForeignKeyOfUnchangedTable() {
+    sql.run(
+        "CREATE TABLE p (id BIGINT PRIMARY KEY)",
+        "CREATE TABLE t (id BIGINT, FOREIGN KEY (id) REFERENCES p (id))");
+    AsyncClient client = sql.engine().context().client();
+    String name = sql.namespace() + ".t";
+    long tableId = client.await(client.tables().open(name)).schema().tableId();
+    TableDefinition withoutKey = TableDefinition.named(name).column("id", DataType.BIGINT).build();
+    TableStage stage = client.await(client.tables().stages().stage(withoutKey));
+    client.await(stage.seal(List.of()));
+    Timestamp readAt = client.await(client.timestamp());
+
+    assertThatThrownBy(() -> client.await(stage.replaceIfUnchanged(tableId, readAt)))
+        .hasMessageContaining("would drop its foreign key t_ibfk_1");
+    client.await(stage.release());
+    sql.fails(SqlError.NO_REFERENCED_ROW, "INSERT INTO t VALUES (9)");
+
+    sql.run(
+        "ALTER TABLE t DROP FOREIGN KEY t_ibfk_1, ADD PRIMARY KEY (id)",
+        "INSERT INTO t VALUES (9)");
   }
 
   @Test
