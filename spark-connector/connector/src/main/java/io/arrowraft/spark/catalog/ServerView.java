@@ -68,10 +68,7 @@ final class ServerView {
               .formatted(conditions.collation().get()));
     }
     for (ViewConditions.Input input : conditions.inputs()) {
-      String subject =
-          input.isView()
-              ? "view " + input.relation()
-              : "column " + input.column() + " of " + input.relation();
+      String subject = input.describe();
       if (!currentSignature(input).equals(Optional.of(input.signature()))) {
         return Optional.of(
             subject + " has changed since the view was created. Re-create the view.");

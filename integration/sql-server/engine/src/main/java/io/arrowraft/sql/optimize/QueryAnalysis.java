@@ -243,6 +243,9 @@ final class QueryAnalysis {
     if (query.hasString(StatementTemplate::isRelativeDate)) {
       relations.preventCaching();
     }
+    if (ViewText.mysql(view).isPresent()) {
+      TranslatedViews.requireCurrent(name, view, relations);
+    }
     Optional<String> own =
         view.namespace().stream().findFirst().filter(n -> view.catalog().isEmpty());
     QueryAnalysis inner = new QueryAnalysis(own, relations, parameters, context, viewDepth + 1);

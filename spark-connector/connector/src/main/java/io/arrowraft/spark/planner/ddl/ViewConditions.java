@@ -46,6 +46,11 @@ public record ViewConditions(Optional<String> collation, List<Input> inputs) {
       return column.isEmpty();
     }
 
+    /** Names the input in an error message. */
+    public String describe() {
+      return isView() ? "view " + relation : "column " + column + " of " + relation;
+    }
+
     private Metadata encode() {
       return new MetadataBuilder()
           .putString("namespace", relation.namespace())

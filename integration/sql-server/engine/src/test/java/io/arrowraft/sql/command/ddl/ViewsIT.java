@@ -75,6 +75,29 @@ class ViewsIT {
   }
 
   @Test
+  void sparksDialectRejectsAMySqlViewAfterItsInputsChange() {
+    sql.run(
+        "CREATE TABLE c (code INT)",
+        "INSERT INTO c VALUES (7)",
+        "CREATE VIEW seven AS SELECT code FROM c WHERE code = 7",
+        "CREATE VIEW nested AS SELECT code FROM seven");
+    try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      sql.run("ALTER TABLE c ADD unrelated INT");
+      assertThat(spark.rows("SELECT * FROM nested")).containsExactly("7");
+
+      sql.run("ALTER TABLE c MODIFY code VARCHAR(9)");
+      assertThat(spark.fails(SqlError.UNSUPPORTED, "SELECT * FROM nested"))
+          .contains("column code", "Re-create the view");
+      assertThat(sql.rows("SELECT * FROM nested")).containsExactly("7");
+
+      sql.run("ALTER VIEW seven AS SELECT code FROM c");
+      assertThat(spark.rows("SELECT * FROM seven")).containsExactly("7");
+      assertThat(spark.fails(SqlError.UNSUPPORTED, "SELECT * FROM nested"))
+          .contains("seven has changed");
+    }
+  }
+
+  @Test
   void expandsStarsWhenTheViewIsCreated() {
     sql.run("CREATE VIEW v AS SELECT * FROM t WHERE id = 2", "ALTER TABLE t ADD n INT FIRST");
     assertThat(sql.rows("SELECT id, s FROM v")).containsExactly("2|b");
