@@ -7,6 +7,7 @@ import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
+import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
@@ -154,9 +155,12 @@ final class ExpressionBinder {
     if (written instanceof Expr.Constant constant) {
       SqlValue value = SqlValue.ofLiteral(constant.value());
       Literal literal = new Literal(value.value(), value.type());
-      return constant.value() instanceof LiteralValue.Binary binary && binary.numeric()
-          ? MySqlFunctions.asDigits(literal)
-          : literal;
+      if (constant.value() instanceof LiteralValue.Binary binary) {
+        return binary.numeric()
+            ? MySqlFunctions.asDigits(literal)
+            : ConstantOrigin.BINARY_STRING.mark(literal);
+      }
+      return literal;
     } else if (written instanceof Expr.Parameter parameter) {
       return planning.parameter(parameter.slot());
     } else if (written instanceof Expr.Variable variable) {
@@ -305,7 +309,8 @@ final class ExpressionBinder {
     block.inAggregate = true;
     Expression whole = function(call);
     block.inAggregate = nested;
-    return MySqlFunctions.finish(whole, this::register);
+    return MySqlFunctions.finish(
+        block.hasGroupBy ? whole : MySqlFunctions.withoutGroups(whole), this::register);
   }
 
   /** Returns the result of an aggregate, which is computed in the block that owns it. */

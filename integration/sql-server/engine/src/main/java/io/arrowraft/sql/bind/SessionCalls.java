@@ -2,11 +2,11 @@ package io.arrowraft.sql.bind;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.NumericVariables;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.expression.runtime.MySqlNumbers;
-import io.arrowraft.sql.expression.runtime.WideNumbers;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -122,15 +123,7 @@ final class SessionCalls {
     Expression digits = MySqlFunctions.allDigits(value);
     DataType type = digits.dataType();
     boolean wide = WideDecimals.isWide(value);
-    SessionCall.Body assign =
-        (context, values) -> {
-          SqlValue assigned =
-              wide && values[0] instanceof byte[] number
-                  ? SqlValue.ofDecimal(WideNumbers.decode(number))
-                  : SqlValue.forVariable(values[0], type);
-          context.effects().assign(variable, assigned);
-          return values[0];
-        };
+    SessionCall.Body assign = new VariableWriter(variable, type, wide, Optional.empty());
     return MySqlFunctions.shown(
         new SessionCall(variable + " := ", type, assign, List.of(digits)), value);
   }
@@ -147,12 +140,16 @@ final class SessionCalls {
             List.of());
     return initial instanceof NumericType
         ? NumericVariables.read(variable, initial, current)
-        : current;
+        : planning
+            .collationOfVariable(variable)
+            .map(name -> MySqlCollations.collateVariable(current, name))
+            .orElse(current);
   }
 
   /** Returns whether an expression is a result of {@link #variable}. */
   static boolean isVariable(Expression value) {
     return NumericVariables.isRead(value)
+        || MySqlCollations.isVariable(value)
         || (value instanceof SessionCall call
             && call.children().isEmpty()
             && call.prettyName().startsWith("@"));

@@ -9,6 +9,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.correlation.OuterValue;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
+import io.arrowraft.sql.expression.mysql.TimeStringComparisons;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.Query;
@@ -148,7 +149,7 @@ final class Subqueries {
         MySqlFunctions.operator(
             quantified.comparison(),
             ExpressionBinder.asOperand(left.stream().map(block::export).toList()),
-            ExpressionBinder.asOperand(new ArrayList<>(list(rows.output()))));
+            ExpressionBinder.asOperand(TimeStringComparisons.subqueryColumns(rows, left)));
     return !quantified.all()
         ? comparison
         : comparison instanceof Not not ? not.child() : new Not(comparison);

@@ -2,6 +2,7 @@ package io.arrowraft.sql.optimize;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
+import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.StatementTemplate.Parameter;
 import io.arrowraft.sql.parser.text.LiftedStatement.Position;
@@ -68,6 +69,10 @@ final class Parameters {
 
   Optional<String> collation(int slot) {
     return lifted.get(slot).value().collation();
+  }
+
+  ConstantOrigin origin(int slot) {
+    return lifted.get(slot).origin();
   }
 
   boolean isDecimalOperand(int slot) {

@@ -117,10 +117,12 @@ public final class Planning {
   /** Returns a parameter of the statement's template. */
   public Expression parameter(int slot) {
     Expression value = parameters.slot(slot);
-    return parameters
-        .collation(slot)
-        .map(name -> MySqlCollations.collateVariable(value, name))
-        .orElse(value);
+    Expression collated =
+        parameters
+            .collation(slot)
+            .map(name -> MySqlCollations.collateVariable(value, name))
+            .orElse(value);
+    return parameters.origin(slot).mark(collated);
   }
 
   /** See {@link StatementTemplate.Parameter#decimalOperand}. */
@@ -138,6 +140,11 @@ public final class Planning {
   /** Returns the type of a variable that the statement assigns, which is part of the plan's key. */
   public DataType typeOfVariable(String name) {
     return context.session().variable(name).variableType();
+  }
+
+  /** Like {@link #typeOfVariable}, for a collation other than the connection's. */
+  public Optional<String> collationOfVariable(String name) {
+    return context.session().variable(name).collation();
   }
 
   /** Completes a table's name with the session's database. */

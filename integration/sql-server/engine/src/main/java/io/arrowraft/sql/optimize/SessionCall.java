@@ -1,6 +1,7 @@
 package io.arrowraft.sql.optimize;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.sql.expression.collation.CollationReceiver;
 import io.arrowraft.sql.expression.correlation.Placeholder;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.List;
@@ -15,11 +16,16 @@ import scala.collection.immutable.Seq;
  * A call that changes the session, or reads what the same statement changes. Only the local
  * executor can evaluate it. It is not deterministic, so Catalyst neither folds nor moves it.
  */
-public final class SessionCall extends Placeholder {
+public final class SessionCall extends Placeholder implements CollationReceiver {
   /** The function. Sessions share it with the plan, so it must have no state. */
   public interface Body {
     /** Arguments and result are in Catalyst's representation. */
     Object apply(StatementContext context, Object[] arguments);
+
+    /** See {@link CollationReceiver}. Most functions ignore the collation. */
+    default Body withOperandCollation(String collation) {
+      return this;
+    }
   }
 
   /**
@@ -54,6 +60,11 @@ public final class SessionCall extends Placeholder {
 
   public Body body() {
     return body;
+  }
+
+  @Override
+  public Expression withOperandCollation(String collation) {
+    return new SessionCall(name, type, body.withOperandCollation(collation), arguments);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.optimize;
 
+import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.LiftedStatement;
 import io.arrowraft.sql.parser.text.LiftedStatement.Position;
@@ -30,7 +31,8 @@ record StatementTemplate(
    * @param decimalOperand whether it is a placeholder or a variable that MySQL's arithmetic treats
    *     as a {@code DECIMAL(65,30)}
    */
-  record Parameter(SqlValue value, Position position, boolean decimalOperand) {}
+  record Parameter(
+      SqlValue value, Position position, boolean decimalOperand, ConstantOrigin origin) {}
 
   /**
    * Returns the template of a statement. An {@code INSERT} of several rows has one template for

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.optimize;
 
+import io.arrowraft.sql.expression.runtime.ComparedTimes;
+import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.StatementTemplate.Parameter;
 import io.arrowraft.sql.parser.text.Dialect;
@@ -86,7 +88,9 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
           ? SqlValue.ofLiteral(placeholder.example())
           : arguments.get(placeholder.index());
     } else if (source instanceof ValueSource.Variable variable) {
-      return variables.apply(variable.name());
+      SqlValue value = variables.apply(variable.name());
+      // Spark accepts only an untyped NULL as an operand of every type.
+      return value.value() == null && text.dialect() == Dialect.SPARK ? SqlValue.NULL : value;
     }
     return SqlValue.ofLiteral((LiteralValue) source);
   }
@@ -100,7 +104,22 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
         slot.source() instanceof ValueSource.Placeholder && value.value() instanceof UTF8String;
     boolean decimalOperand =
         slot.arithmeticOperand() && (isStringArgument || value.value() instanceof Decimal);
-    return new Parameter(value, slot.position(), decimalOperand);
+    return new Parameter(value, slot.position(), decimalOperand, originOf(slot, value));
+  }
+
+  private static ConstantOrigin originOf(Slot slot, SqlValue value) {
+    if (slot.source() instanceof ValueSource.Variable) {
+      return ConstantOrigin.VARIABLE;
+    } else if (slot.position() == Position.ROW_VALUE) {
+      return ConstantOrigin.ORDINARY;
+    } else if (slot.source() instanceof LiteralValue.Binary binary && !binary.numeric()) {
+      return ConstantOrigin.BINARY_STRING;
+    }
+    boolean isTimeArgument =
+        slot.source() instanceof ValueSource.Placeholder
+            && value.value() instanceof UTF8String string
+            && ComparedTimes.resemblesClockTime(string);
+    return isTimeArgument ? ConstantOrigin.TIME_ARGUMENT : ConstantOrigin.ORDINARY;
   }
 
   /**
@@ -136,6 +155,9 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
     for (Parameter parameter : parameters) {
       SqlValue value = parameter.value();
       value.collation().ifPresent(collation -> key.append(collation).append(' '));
+      if (parameter.origin() != ConstantOrigin.ORDINARY) {
+        key.append(parameter.origin()).append(' ');
+      }
       if (parameter.decimalOperand()) {
         key.append("decimal ");
       }
@@ -145,7 +167,9 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
       key.append(typeName(value.type())).append(',');
     }
     for (String variable : text.assignedVariables()) {
-      key.append(typeName(variables.apply(variable).variableType())).append(',');
+      SqlValue initial = variables.apply(variable);
+      initial.collation().ifPresent(collation -> key.append(collation).append(' '));
+      key.append(typeName(initial.variableType())).append(',');
     }
     return key.append('\n').append(lifted.key()).toString();
   }

@@ -72,14 +72,34 @@ public final class SessionVariables {
     }
   }
 
-  /** Sets a user variable, whose name is given without the {@code @}. */
+  /**
+   * Sets a user variable, whose name is given without the {@code @}. As in MySQL, an untyped NULL
+   * keeps the type and the collation: after {@code SET @v = 1, @v = NULL}, {@code coalesce(@v, 0)}
+   * is an integer.
+   */
   public void setUser(String name, SqlValue value) {
     requireCapacityFor(name, value);
-    if (value.value() == null) {
+    SqlValue previous = user.getOrDefault(name, SqlValue.NULL);
+    restoreUser(name, value.equals(SqlValue.NULL) ? previous.withoutValue() : value);
+  }
+
+  /** Gives a user variable exactly this value and type. */
+  void restoreUser(String name, SqlValue value) {
+    if (value.equals(SqlValue.NULL) || name.length() > USER_VALUE_BYTES_MAX) {
       user.remove(name);
     } else {
       user.put(name, value);
     }
+    // Variables that are NULL do not count towards the limit, so their types are dropped beyond it.
+    if (user.size() > USER_VARIABLES_MAX) {
+      user.values().removeIf(each -> each.value() == null);
+    }
+  }
+
+  private boolean hasNoSlotFor(String name) {
+    return user.size() >= USER_VARIABLES_MAX
+        && !user.containsKey(name)
+        && user.values().stream().allMatch(each -> each.value() != null);
   }
 
   /** Fails if a user variable would exceed the session's limits. */
@@ -89,8 +109,7 @@ public final class SessionVariables {
     }
     int bytes =
         value.value() instanceof byte[] binary ? binary.length : value.value().toString().length();
-    if (name.length() + bytes > USER_VALUE_BYTES_MAX
-        || (user.size() >= USER_VARIABLES_MAX && !user.containsKey(name))) {
+    if (name.length() + bytes > USER_VALUE_BYTES_MAX || hasNoSlotFor(name)) {
       throw SqlError.INVALID_VARIABLE_VALUE.exception(
           "A session can have %d user variables of %d bytes each. Use a table for more data.",
           USER_VARIABLES_MAX, USER_VALUE_BYTES_MAX);

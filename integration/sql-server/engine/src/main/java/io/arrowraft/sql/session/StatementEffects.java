@@ -60,7 +60,7 @@ public final class StatementEffects {
   /** Restores the variables and the last insert id. */
   public void undo() {
     overwritten.forEach(
-        (variable, value) -> session.variables().setUser(variable.substring(1), value));
+        (variable, value) -> session.variables().restoreUser(variable.substring(1), value));
     overwritten.clear();
     insertId = OptionalLong.empty();
     session.setLastInsertId(earlierInsertId);

@@ -60,6 +60,11 @@ record CollatedExpressions(Derivations collations) {
       return compareRows(node);
     } else if (node instanceof BinaryComparison || node instanceof In) {
       return withOperands(node, node.children().size(), CollationCalls::sortKeyOf);
+    } else if (node instanceof CollationReceiver receiver && node.children().size() == 1) {
+      return collations
+          .nameOf(node.children().head())
+          .map(receiver::withOperandCollation)
+          .orElse(node);
     } else if (node instanceof InSubquery in) {
       return in(in);
     } else if (node instanceof SortOrder

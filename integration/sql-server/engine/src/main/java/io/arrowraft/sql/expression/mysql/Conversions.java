@@ -42,6 +42,7 @@ import io.arrowraft.sql.expression.runtime.MySqlJson;
 import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.sql.expression.runtime.MySqlStrings;
 import io.arrowraft.sql.expression.runtime.WideNumbers;
+import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.table.ZeroDates;
 import java.math.RoundingMode;
 import java.util.List;
@@ -128,7 +129,7 @@ final class Conversions {
       return cast(value, INT);
     } else if (isFloating(value)) {
       return cast(value, DOUBLE);
-    } else if (isBinary(value) && isConstant(value) && value.children().isEmpty()) {
+    } else if (mayBeHexadecimalLiteral(value)) {
       return Decimals.unsigned(
           invoke(
               MySqlNumbers.class,
@@ -143,6 +144,14 @@ final class Conversions {
     }
     throw SqlError.UNSUPPORTED.exception(
         "A value of type %s cannot be used as a number.", value.dataType().sql());
+  }
+
+  /** Only a literal such as {@code 0x41} is the number 65. Other binary strings are parsed. */
+  private static boolean mayBeHexadecimalLiteral(Expression value) {
+    return isBinary(value)
+        && isConstant(value)
+        && value.children().isEmpty()
+        && ConstantOrigin.of(value) == ConstantOrigin.ORDINARY;
   }
 
   private static Expression temporalNumber(Expression value) {

@@ -17,6 +17,9 @@ import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.FrameLessOffsetWindowFunction;
 import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
+import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
+import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
 import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.types.DataType;
@@ -134,6 +137,22 @@ final class Decimals {
     Expression rounded = cast(result, new DecimalType(integerDigits(result) + 1 + scale, scale));
     rounded.setTagValue(SHOWN, true);
     return rounded;
+  }
+
+  /**
+   * Moves the rounding of a quotient out of {@code MIN} or {@code MAX}. Other calls are unchanged.
+   */
+  static Expression extremeWithHiddenDigits(Expression call) {
+    if (call instanceof AggregateExpression aggregate
+        && (aggregate.aggregateFunction() instanceof Min
+            || aggregate.aggregateFunction() instanceof Max)) {
+      Expression operand = aggregate.aggregateFunction().children().head();
+      if (usedScale(operand) > typeScale(operand)) {
+        return shown(
+            call.mapChildren(extreme -> extreme.mapChildren(Decimals::precise)), scale(operand));
+      }
+    }
+    return call;
   }
 
   /** Reads 64 bits as a BIGINT UNSIGNED. */

@@ -6,7 +6,6 @@ import static io.arrowraft.sql.expression.mysql.Conversions.convert;
 import static io.arrowraft.sql.expression.mysql.Conversions.datetime;
 import static io.arrowraft.sql.expression.mysql.Conversions.jsonValue;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
-import static io.arrowraft.sql.expression.mysql.Conversions.parsedDatetime;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
 import static io.arrowraft.sql.expression.mysql.Conversions.truth;
 import static io.arrowraft.sql.expression.mysql.Conversions.unify;
@@ -200,10 +199,14 @@ final class MySqlComparisons {
   }
 
   /**
-   * Like {@link #compare}, but a constant from 1 to 99 is a year if the other operand is a YEAR.
+   * Like {@link #compare}, but a constant from 1 to 99 is a year if the other operand is a YEAR,
+   * and {@link TimeStringComparisons} applies.
    */
   private static Expression compareYears(Operator operator, Expression left, Expression right) {
-    return compare(operator, asYear(left, right), asYear(right, left));
+    return compare(
+        operator,
+        TimeStringComparisons.operand(asYear(left, right), right),
+        TimeStringComparisons.operand(asYear(right, left), left));
   }
 
   private static Expression asYear(Expression value, Expression other) {
@@ -328,7 +331,7 @@ final class MySqlComparisons {
   private static Expression comparedDatetime(Expression constant, DataType type) {
     return isDateOrTimestamp(constant)
         ? convert(constant, type)
-        : parsedDatetime("comparedDatetime", constant, type);
+        : TemporalComparisons.constantDatetime(constant, type);
   }
 
   /** Converts a constant to the type of a column without changing the result, or returns null. */
@@ -377,7 +380,9 @@ final class MySqlComparisons {
       throw SqlError.INVALID_ARGUMENT.exception(
           "A row of %d values cannot be compared with a row of %d.", left.size(), right.size());
     }
-    Expression first = compareYears(operator, left.get(0), right.get(0));
+    Expression leftField = TimeStringComparisons.rowField(operator, left.get(0), right.get(0));
+    Expression rightField = TimeStringComparisons.rowField(operator, right.get(0), left.get(0));
+    Expression first = compareYears(operator, leftField, rightField);
     if (left.size() == 1) {
       return first;
     }
@@ -391,8 +396,8 @@ final class MySqlComparisons {
 
     Operator strict = less ? Operator.LESS : Operator.GREATER;
     return new And(
-        compareYears(operator.weak(), left.get(0), right.get(0)),
-        new Or(compareYears(strict, left.get(0), right.get(0)), rest));
+        compareYears(operator.weak(), leftField, rightField),
+        new Or(compareYears(strict, leftField, rightField), rest));
   }
 
   private static Expression compareJson(Operator operator, Expression left, Expression right) {
@@ -419,6 +424,10 @@ final class MySqlComparisons {
     // MySQL turns a list of one value into an equality.
     if (given.size() == 1 && isDate(value) && isString(given.get(0)) && !isConstant(given.get(0))) {
       return compareOperands(Operator.EQUAL, value, given.get(0));
+    } else if (TimeStringComparisons.appliesToList(value, given)) {
+      return given.size() == 1
+          ? compareOperands(Operator.EQUAL, value, given.get(0))
+          : TimeStringComparisons.in(value, given);
     }
     boolean hasShortYears = given.size() == 1 || given.stream().allMatch(Terms::isString);
     List<Expression> candidates =

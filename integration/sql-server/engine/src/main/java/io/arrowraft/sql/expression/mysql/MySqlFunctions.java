@@ -5,7 +5,6 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
-import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.limit.ConstantCall;
@@ -217,7 +216,9 @@ public final class MySqlFunctions {
     return value instanceof NamedExpression || !value.resolved()
         ? Option.empty()
         : Option.apply(
-            DeclaredColumns.derivedType(value).map(DeclaredType::toMetadata).orElse(null));
+            DeclaredColumns.derivedType(value)
+                .map(type -> TimeStringComparisons.markIfComputed(value, type.toMetadata()))
+                .orElse(null));
   }
 
   /** Returns a quotient with the digits that operators use, or any other value unchanged. */
@@ -238,6 +239,15 @@ public final class MySqlFunctions {
     return Terms.isBinary(digits)
         ? WideDecimals.withDigits(original, digits)
         : Decimals.shown(digits, List.of(original));
+  }
+
+  /**
+   * Adapts an aggregate to a query without {@code GROUP BY}. MySQL then needs no temporary table,
+   * so {@code MIN} and {@code MAX} keep the hidden digits of a quotient: {@code max(1 / 3) * 3} is
+   * 1.0000.
+   */
+  public static Expression withoutGroups(Expression aggregate) {
+    return Decimals.extremeWithHiddenDigits(aggregate);
   }
 
   /** Makes the hidden digits of a quotient part of its value. */

@@ -19,6 +19,7 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
+import org.apache.spark.sql.types.DataType;
 
 /**
  * Comparisons of times and dates with strings and numbers. Unlike {@code CAST}, a comparison never
@@ -66,8 +67,16 @@ final class TemporalComparisons {
 
   /** Converts a constant bound of {@code time BETWEEN}, and returns any other unchanged. */
   static Expression bound(Expression value, Expression bound) {
-    return isTime(value) && isString(bound) && isConstant(bound)
-        ? invoke(ComparedTimes.class, "timeBound", TIME, bound, comparedDigits(value))
+    return isTime(value)
+            && isString(bound)
+            && isConstant(bound)
+            && !TimeStringComparisons.comparesAsStrings(value, bound)
+        ? invoke(
+            ComparedTimes.class,
+            "timeBound",
+            TIME,
+            TimeStringComparisons.operand(bound, value),
+            comparedDigits(value))
         : bound;
   }
 
@@ -79,14 +88,16 @@ final class TemporalComparisons {
 
   /** Only a column converts a number to its type, so {@code now() > 20990101} is true. */
   static boolean comparesAsNumber(Expression value, Expression constant) {
-    boolean isColumn =
-        value.children().isEmpty()
-            && !isConstant(value)
-            && !(value instanceof SubqueryExpression)
-            && value.getTagValue(FUNCTION_RESULT).isEmpty();
-    return !isColumn
+    return !isColumn(value)
         && Terms.isNumber(constant)
         && (isTime(value) || Terms.isDateOrTimestamp(value));
+  }
+
+  static boolean isColumn(Expression value) {
+    return value.children().isEmpty()
+        && !isConstant(value)
+        && !(value instanceof SubqueryExpression)
+        && value.getTagValue(FUNCTION_RESULT).isEmpty();
   }
 
   /** In {@code date_column = string_column}, the string loses its time of day. */
@@ -102,7 +113,7 @@ final class TemporalComparisons {
       return Conversions.datetime(operand);
     }
     return isConstant(operand)
-        ? Conversions.parsedDatetime("comparedDatetime", operand, DATETIME)
+        ? constantDatetime(operand, DATETIME)
         : Terms.lenient(
             ComparedTimes.class,
             "datetimeOrZero",
@@ -110,5 +121,13 @@ final class TemporalComparisons {
             text(operand),
             literal(Terms.sessionZone()),
             literal(false));
+  }
+
+  /**
+   * Converts a constant. Applications find the zero date with {@code day = 0}, but '0' is invalid.
+   */
+  static Expression constantDatetime(Expression constant, DataType type) {
+    return Conversions.parsedDatetime(
+        isString(constant) ? "comparedDatetimeString" : "comparedDatetime", constant, type);
   }
 }

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.expression.runtime;
 
+import org.apache.spark.sql.catalyst.util.ArrayData;
+
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.error.Warnings;
@@ -17,6 +19,8 @@ public final class ComparedTimes {
 
   private static final Pattern ZERO = Pattern.compile("\\s*+0++\\s*+");
   private static final int YEAR_DIGITS = 4;
+  private static final int CLOCK_TIME_LENGTH_MAX = 32;
+  private static final UTF8String COLON = UTF8String.fromString(":");
 
   private ComparedTimes() {}
 
@@ -44,7 +48,49 @@ public final class ComparedTimes {
         : MySqlDates.roundTime(parse(text).orElseThrow(() -> invalid(text)), digits);
   }
 
-  private static OptionalLong parse(UTF8String text) {
+  /**
+   * A fast test for a string such as '9:00' or '2024-01-01 09:00:00', which may still be invalid.
+   */
+  public static boolean resemblesClockTime(UTF8String text) {
+    return text.numBytes() > 0
+        && text.numBytes() <= CLOCK_TIME_LENGTH_MAX
+        && (Character.isDigit(text.getByte(0)) || text.getByte(0) == '-')
+        && text.contains(COLON);
+  }
+
+  /**
+   * Rejects a time such as '90000'. For such a string, a plan does not record whether it is a
+   * literal or an argument, which MySQL compares differently.
+   */
+  public static UTF8String requireClockForm(UTF8String text) {
+    return resemblesClockTime(text) ? text : requireShownForm(text, 0);
+  }
+
+  /** Rejects a valid time unless it is written as a {@code TIME(digits)} is shown. */
+  public static UTF8String requireShownForm(UTF8String text, int digits) {
+    OptionalLong time = parse(text);
+    UTF8String shown = time.isPresent() ? MySqlDateText.timeText(time.getAsLong(), digits) : text;
+    if (!shown.equals(text)) {
+      throw SqlError.INVALID_COMPARED_DATE.exception(
+          "Ambiguous TIME value: '%s' could be compared as a time or as a string. Write '%s', or use CAST(... AS TIME).",
+          MySqlStrings.excerpt(text), shown);
+    }
+    return text;
+  }
+
+  /** Returns true, or rejects a list of strings of which only some are valid times. */
+public static boolean requireAllOrNoTimes(ArrayData strings) {
+ boolean hasTime = false;
+ UTF8String invalid = null;
+ for (int i = 0; i < strings.numElements(); i++) {
+  if (strings.isNullAt(i)) { continue; }
+  if (isTime(strings.getUTF8String(i))) { hasTime = true; } else { invalid = strings.getUTF8String(i); }
+ }
+ if (hasTime && invalid != null) { throw invalid(invalid); }
+ return true;
+}
+
+private static OptionalLong parse(UTF8String text) {
     try {
       long time = MySqlDateText.scanTime(text);
       return Math.abs(time) <= MySqlDates.TIME_MAX ? OptionalLong.of(time) : OptionalLong.empty();

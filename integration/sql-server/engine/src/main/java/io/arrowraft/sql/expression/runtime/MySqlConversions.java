@@ -220,18 +220,33 @@ public final class MySqlConversions {
         severity);
   }
 
-  /** Converts a constant string that is compared with a date. An invalid one always fails. */
+  /** Converts the text of a constant that is compared with a date. An invalid one always fails. */
   public static long comparedDatetime(
       UTF8String text, UTF8String zone, boolean instant, int severity) {
-    // Applications compare with 0 to find the zero date.
-    boolean zero = text.numBytes() == 1 && text.getByte(0) == '0';
-    Long datetime = toDatetime(zero ? text.repeat(8) : text, zone, instant, severity);
+    Long datetime = toDatetime(isZeroDigit(text) ? text.repeat(8) : text, zone, instant, severity);
     if (datetime == null) {
-      throw SqlError.INVALID_COMPARED_DATE.exception(
-          "Incorrect DATETIME value: '%s'. Use a valid date in the form YYYY-MM-DD [hh:mm:ss].",
-          MySqlStrings.excerpt(text));
+      throw invalidComparedDatetime(text);
     }
     return datetime;
+  }
+
+  /** Like {@link #comparedDatetime}, but rejects '0': only the number 0 is the zero date. */
+  public static long comparedDatetimeString(
+      UTF8String text, UTF8String zone, boolean instant, int severity) {
+    if (isZeroDigit(text)) {
+      throw invalidComparedDatetime(text);
+    }
+    return comparedDatetime(text, zone, instant, severity);
+  }
+
+  private static boolean isZeroDigit(UTF8String text) {
+    return text.numBytes() == 1 && text.getByte(0) == '0';
+  }
+
+  private static SqlException invalidComparedDatetime(UTF8String text) {
+    return SqlError.INVALID_COMPARED_DATE.exception(
+        "Incorrect DATETIME value: '%s'. Use a valid date in the form YYYY-MM-DD [hh:mm:ss].",
+        MySqlStrings.excerpt(text));
   }
 
   public static UTF8String shiftText(

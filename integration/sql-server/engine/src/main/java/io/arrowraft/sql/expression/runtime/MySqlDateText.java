@@ -29,6 +29,10 @@ import org.apache.spark.unsafe.types.UTF8String;
  */
 public final class MySqlDateText {
   private static final String DATE_SEPARATORS = "-/.";
+
+  /** MySQL does not look for a date in a shorter time, such as '2024-1-1 9'. */
+  private static final int TIME_WITH_DATE_LENGTH_MIN = 12;
+
   static final List<String> INTERVAL_FIELDS =
       List.of("DAY", "HOUR", "MINUTE", "SECOND", "MICROSECOND");
   private static final long[] INTERVAL_UNITS = {DAY, HOUR, MINUTE, SECOND, 1};
@@ -165,6 +169,7 @@ public final class MySqlDateText {
     if (startsWithDate(text)) {
       Parsed parsed = scan(in);
       require(parsed.hasTime() && parsed.offset() == null);
+      require(text.numBytes() >= TIME_WITH_DATE_LENGTH_MIN);
       return MySqlDates.timeOfDay(MySqlDates.micros(parsed.value()));
     }
     long sign = in.accept("-") ? -1 : 1;

@@ -7,10 +7,14 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.types.BinaryType;
+import org.apache.spark.sql.types.BooleanType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.Decimal;
 import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.DoubleType;
+import org.apache.spark.sql.types.FloatType;
 import org.apache.spark.sql.types.IntegralType;
 import org.apache.spark.unsafe.types.UTF8String;
 
@@ -86,16 +90,21 @@ public record SqlValue(Object value, DataType type, Optional<String> collation) 
         : new SqlValue(InternalRow.copyValue(value), type);
   }
 
+  /** Returns NULL with the same type and collation. */
+  public SqlValue withoutValue() {
+    return new SqlValue(null, type, collation);
+  }
+
   /** Returns the type in which a statement reads a variable with this value while it assigns it. */
   public DataType variableType() {
-    if (value instanceof Decimal) {
+    if (type instanceof DecimalType) {
       return DecimalType.SYSTEM_DEFAULT();
-    } else if (value instanceof Double || value instanceof Float) {
+    } else if (type instanceof DoubleType || type instanceof FloatType) {
       return DataTypes.DoubleType;
-    } else if (type instanceof IntegralType || value instanceof Boolean) {
+    } else if (type instanceof IntegralType || type instanceof BooleanType) {
       return DataTypes.LongType;
     }
-    return value instanceof byte[] ? DataTypes.BinaryType : DataTypes.StringType;
+    return type instanceof BinaryType ? DataTypes.BinaryType : DataTypes.StringType;
   }
 
   private static SqlValue integer(long value) {

@@ -66,9 +66,7 @@ class TemporalComparisonsIT {
         boolean rejected =
             actual.error() == SqlError.INVALID_COMPARED_DATE.number()
                 && (!type.equals("TIME") || sql.contains("BETWEEN") || sql.contains("':9'"));
-        // Here, '0' is the zero date, which MySQL rejects in its default mode.
-        boolean zeroDate = sql.contains("'0'") && expected.failed();
-        if (!rejected && !zeroDate && !actual.agreesWith(expected, false)) {
+        if (!rejected && !actual.agreesWith(expected, false)) {
           differences.add("%s: %s, but MySQL: %s".formatted(sql, actual, expected));
         }
       }

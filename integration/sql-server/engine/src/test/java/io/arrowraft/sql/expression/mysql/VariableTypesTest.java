@@ -140,8 +140,7 @@ class VariableTypesTest {
         for (String assigned :
             List.of("id", "amount", "x", "s", "@v + amount", "@v * amount / 3")) {
           for (String read : reads) {
-            // In MySQL, NULL keeps the previous type of a variable.
-            String reset = "SET @v = '', @v = " + initial;
+            String reset = "SET @v = " + initial;
             sql.run(reset);
             ComparedOutcome.of(mysql, reset);
             String query = "SELECT %s, @v := %s FROM t ORDER BY id".formatted(read, assigned);
