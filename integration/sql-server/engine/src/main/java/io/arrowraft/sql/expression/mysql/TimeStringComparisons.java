@@ -1,7 +1,5 @@
 package io.arrowraft.sql.expression.mysql;
 
-import org.apache.spark.sql.catalyst.expressions.CreateArray;
-
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
@@ -20,12 +18,10 @@ import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
+import org.apache.spark.sql.catalyst.expressions.CreateArray;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
-import org.apache.spark.sql.catalyst.expressions.Not;
-import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.expressions.WindowExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -109,17 +105,26 @@ public final class TimeStringComparisons {
   }
 
   /**
- * Builds {@code time IN (strings)}. A list such as {@code ('', '09:00:00')} is rejected for a column, because one invalid time keeps MySQL from finding the valid ones.
- */
-static Expression in(Expression time, List<Expression> candidates) {
- List<Expression> strings = candidates.stream().map(each -> operand(text(each), time)).toList();
- if (!TemporalComparisons.isColumn(time)) {
-  return new In(text(time), seq(strings));
- }
- List<Expression> times = strings.stream().map(each -> TemporalComparisons.comparedTime(Operator.EQUAL, time, each)).toList();
- Expression check = invoke(ComparedTimes.class, "requireAllOrNoTimes", Terms.BOOLEAN, new CreateArray(seq(strings), false));
- return new And(check, new In(time, seq(times)));
-}
+   * Builds {@code time IN (strings)}. A list such as {@code ('', '09:00:00')} is rejected for a
+   * column, because one invalid time keeps MySQL from finding the valid ones.
+   */
+  static Expression in(Expression time, List<Expression> candidates) {
+    List<Expression> strings = candidates.stream().map(each -> operand(text(each), time)).toList();
+    if (!TemporalComparisons.isColumn(time)) {
+      return new In(text(time), seq(strings));
+    }
+    List<Expression> times =
+        strings.stream()
+            .map(each -> TemporalComparisons.comparedTime(Operator.EQUAL, time, each))
+            .toList();
+    Expression check =
+        invoke(
+            ComparedTimes.class,
+            "requireAllOrNoTimes",
+            Terms.BOOLEAN,
+            new CreateArray(seq(strings), false));
+    return new And(check, new In(time, seq(times)));
+  }
 
   /**
    * Returns the columns of a subquery for a comparison with some values. The result of {@code opens

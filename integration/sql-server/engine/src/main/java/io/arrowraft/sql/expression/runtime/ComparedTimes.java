@@ -1,7 +1,5 @@
 package io.arrowraft.sql.expression.runtime;
 
-import org.apache.spark.sql.catalyst.util.ArrayData;
-
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.error.Warnings;
@@ -10,6 +8,7 @@ import java.time.DateTimeException;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.unsafe.types.UTF8String;
 
 /** Converts the strings that are compared with a time, a date or a year. No result is NULL. */
@@ -79,18 +78,26 @@ public final class ComparedTimes {
   }
 
   /** Returns true, or rejects a list of strings of which only some are valid times. */
-public static boolean requireAllOrNoTimes(ArrayData strings) {
- boolean hasTime = false;
- UTF8String invalid = null;
- for (int i = 0; i < strings.numElements(); i++) {
-  if (strings.isNullAt(i)) { continue; }
-  if (isTime(strings.getUTF8String(i))) { hasTime = true; } else { invalid = strings.getUTF8String(i); }
- }
- if (hasTime && invalid != null) { throw invalid(invalid); }
- return true;
-}
+  public static boolean requireAllOrNoTimes(ArrayData strings) {
+    boolean hasTime = false;
+    UTF8String invalid = null;
+    for (int i = 0; i < strings.numElements(); i++) {
+      if (strings.isNullAt(i)) {
+        continue;
+      }
+      if (isTime(strings.getUTF8String(i))) {
+        hasTime = true;
+      } else {
+        invalid = strings.getUTF8String(i);
+      }
+    }
+    if (hasTime && invalid != null) {
+      throw invalid(invalid);
+    }
+    return true;
+  }
 
-private static OptionalLong parse(UTF8String text) {
+  private static OptionalLong parse(UTF8String text) {
     try {
       long time = MySqlDateText.scanTime(text);
       return Math.abs(time) <= MySqlDates.TIME_MAX ? OptionalLong.of(time) : OptionalLong.empty();

@@ -177,12 +177,6 @@ public record ComparedOutcome(List<List<Object>> rows, int error, String message
     };
   }
 
-  /** Returns one column of the rows. */
-  ComparedOutcome column(int position) {
-    return new ComparedOutcome(
-        rows.stream().map(row -> row.subList(position, position + 1)).toList(), error, message);
-  }
-
   /** Returns whether this outcome of our engine equals MySQL's. */
   public boolean agreesWith(ComparedOutcome reference, boolean ordered) {
     if (error != reference.error || rows.size() != reference.rows.size()) {
