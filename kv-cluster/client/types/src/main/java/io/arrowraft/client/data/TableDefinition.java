@@ -169,7 +169,7 @@ public record TableDefinition(
       return new Builder(TableName.parse(name));
     } catch (SchemaException malformed) {
       throw new InvalidRequestException(
-          ErrorCode.INVALID_ARGUMENT, malformed.getMessage(), malformed);
+          ErrorCode.INVALID_ARGUMENT, messageOf(malformed), malformed);
     }
   }
 
@@ -193,7 +193,7 @@ public record TableDefinition(
           .properties(properties)
           .build();
     } catch (SchemaException | ValueException invalid) {
-      throw new InvalidRequestException(ErrorCode.INVALID_SCHEMA, invalid.getMessage(), invalid);
+      throw new InvalidRequestException(ErrorCode.INVALID_SCHEMA, messageOf(invalid), invalid);
     }
   }
 
@@ -374,5 +374,9 @@ public record TableDefinition(
       }
       return new TableDefinition(name, columns, primaryKey, indexes, autoId, all, constraints);
     }
+  }
+
+  private static String messageOf(RuntimeException failure) {
+    return Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
   }
 }

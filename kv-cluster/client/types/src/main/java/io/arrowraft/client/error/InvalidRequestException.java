@@ -9,7 +9,7 @@ public final class InvalidRequestException extends ArrowraftException {
   private static final long serialVersionUID = 1L;
 
   private final transient @Nullable Bytes key;
-  private final String table;
+  private final @Nullable String table;
 
   /** Creates an exception without a cause. */
   public InvalidRequestException(ErrorCode code, String message) {
@@ -29,7 +29,8 @@ public final class InvalidRequestException extends ArrowraftException {
   }
 
   /** Creates an exception whose message describes the offending key as a key of {@code table}. */
-  public InvalidRequestException(ErrorCode code, String message, Bytes key, String table) {
+  public InvalidRequestException(
+      ErrorCode code, String message, Bytes key, @Nullable String table) {
     super(code, message, null);
     this.key = key;
     this.table = table;
