@@ -380,7 +380,7 @@
               <arg>${javac.processing}</arg>
               <arg>${javac.plugin}</arg>
               <arg>${javac.doclint}</arg>
-              <arg>-Xdoclint/package:-io.arrowraft.proto,-io.arrowraft.proto.*,-io.arrowraft.coprocessor.plan.proto,-io.arrowraft.table.proto,-io.arrowraft.catalog.proto,-gg.jte.generated.*</arg>
+              <arg>-Xdoclint/package:-io.arrowraft.proto,-io.arrowraft.proto.*,-io.arrowraft.coprocessor.plan.proto,-io.arrowraft.table.proto,-io.arrowraft.catalog.proto,-io.arrowraft.sql.session.binlog.proto,-io.arrowraft.sql.replicate.proto,-gg.jte.generated.*</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

@@ -19,13 +19,13 @@ class SourcePositionTest {
   @Test
   void ordersFilesByNumber() {
     assertThat(
-            SourcePosition.parse("file binlog.1000000:4")
-                .contains(SourcePosition.parse("file binlog.999999:900")))
+            new SourcePosition.FileOffset("binlog.1000000", 4)
+                .contains(new SourcePosition.FileOffset("binlog.999999", 900)))
         .isTrue();
   }
 
   private static SourcePosition gtids(String text) {
-    return SourcePosition.parse("GTID " + withUuids(text));
+    return SourcePosition.Gtids.of(withUuids(text));
   }
 
   private static String withUuids(String text) {

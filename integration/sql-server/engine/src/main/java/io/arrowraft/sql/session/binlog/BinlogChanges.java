@@ -20,10 +20,10 @@ public final class BinlogChanges {
           if (log.isLogged(database) == (mode != BinlogRecords.Mode.OFF)) {
             return false;
           }
-          transaction.put(BinlogRecords.database(database), BinlogRecords.encode(mode));
+          transaction.put(BinlogRecords.database(database), BinlogCodec.encode(mode));
           // Even an unchanged state is written, to conflict with a writer that deactivates the log.
           BinlogState state = log.active().orElseGet(() -> activate(log, transaction));
-          transaction.put(BinlogRecords.STATE, BinlogRecords.encode(state));
+          transaction.put(BinlogRecords.STATE, BinlogCodec.encode(state));
           return true;
         });
   }
@@ -33,7 +33,7 @@ public final class BinlogChanges {
     Optional<BinlogState> former = log.state();
     BinlogPosition end = former.map(BinlogState::end).orElse(new BinlogPosition(0, 0, 0));
     BinlogFile file = new BinlogFile(end.file() + 1, end.transactions(), now.physicalMillis(), 0);
-    transaction.put(BinlogRecords.file(file.number()), BinlogRecords.encode(file));
+    transaction.put(BinlogRecords.file(file.number()), BinlogCodec.encode(file));
     String uuid = former.map(BinlogState::uuid).orElseGet(() -> UUID.randomUUID().toString());
     BinlogState state = new BinlogState(uuid, true, now.value(), file.start(), "");
     state.updateSafePoint(log.client());

@@ -1,16 +1,11 @@
 package io.arrowraft.sql.session.binlog;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.arrowraft.catalog.record.MetaKeys;
-import io.arrowraft.client.error.ErrorCode;
-import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.keys.Bytes;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/** The keys of the binlog, and the encoding of its small records, which are JSON. */
+/** The keys of the binlog's records. {@link BinlogCodec} encodes their values. */
 public final class BinlogRecords {
   /** The prefix of the {@link Mode}s, which are followed by the name of a database. */
   public static final Bytes DATABASES = key("database/");
@@ -20,7 +15,6 @@ public final class BinlogRecords {
   static final Bytes FILES = key("file/");
 
   private static final Bytes CHUNKS = key("event/");
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private BinlogRecords() {}
 
@@ -64,25 +58,5 @@ public final class BinlogRecords {
             .putLong(file)
             .putLong(offset)
             .array());
-  }
-
-  public static Bytes encode(Object record) {
-    try {
-      return Bytes.wrap(JSON.writeValueAsBytes(record));
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
-  }
-
-  public static <T> T decode(Bytes stored, Class<T> type) {
-    try {
-      return JSON.readValue(stored.unsafeArray(), type);
-    } catch (IOException invalid) {
-      throw new InvalidRequestException(
-          ErrorCode.CORRUPT_DATA,
-          "A record of the binlog or of a replication is corrupt, or was written by a later release: "
-              + stored.toUtf8(),
-          invalid);
-    }
   }
 }

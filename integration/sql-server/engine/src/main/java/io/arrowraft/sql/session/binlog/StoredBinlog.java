@@ -25,7 +25,7 @@ public record StoredBinlog(KvClient client, TransactionalReader reader) {
 
   /** Returns the state, or empty if no database has ever been logged. */
   public Optional<BinlogState> state() {
-    return get(BinlogRecords.STATE, BinlogState.class);
+    return get(BinlogRecords.STATE).map(BinlogCodec::decodeState);
   }
 
   /** Returns the state if the log is on. */
@@ -34,27 +34,27 @@ public record StoredBinlog(KvClient client, TransactionalReader reader) {
   }
 
   public Optional<BinlogRecords.Lease> lease() {
-    return get(BinlogRecords.LEASE, BinlogRecords.Lease.class);
+    return get(BinlogRecords.LEASE).map(BinlogCodec::decodeLease);
   }
 
   public Optional<BinlogFile> file(long number) {
-    return get(BinlogRecords.file(number), BinlogFile.class);
+    return get(BinlogRecords.file(number)).map(BinlogCodec::decodeFile);
   }
 
   public boolean isLogged(String database) {
-    return get(BinlogRecords.database(database), Mode.class).orElse(Mode.OFF) != Mode.OFF;
+    return get(BinlogRecords.database(database)).map(BinlogCodec::decodeMode).orElse(Mode.OFF)
+        != Mode.OFF;
   }
 
-  private <T> Optional<T> get(Bytes key, Class<T> type) {
-    return client.awaitRead(reader.get(key)).map(stored -> BinlogRecords.decode(stored, type));
+  private Optional<Bytes> get(Bytes key) {
+    return client.awaitRead(reader.get(key));
   }
 
   /** Returns the databases that are or have been logged. */
   public SortedMap<String, Mode> modes() {
     SortedMap<String, Mode> modes = new TreeMap<>();
     for (KeyValue pair : client.awaitRead(PrefixScan.pairs(reader, BinlogRecords.DATABASES))) {
-      modes.put(
-          BinlogRecords.databaseOf(pair.key()), BinlogRecords.decode(pair.value(), Mode.class));
+      modes.put(BinlogRecords.databaseOf(pair.key()), BinlogCodec.decodeMode(pair.value()));
     }
     return modes;
   }
@@ -68,7 +68,7 @@ public record StoredBinlog(KvClient client, TransactionalReader reader) {
   /** Returns the files, oldest first. */
   public List<BinlogFile> files() {
     return client.awaitRead(PrefixScan.pairs(reader, BinlogRecords.FILES)).stream()
-        .map(pair -> BinlogRecords.decode(pair.value(), BinlogFile.class))
+        .map(pair -> BinlogCodec.decodeFile(pair.value()))
         .toList();
   }
 
@@ -76,7 +76,7 @@ public record StoredBinlog(KvClient client, TransactionalReader reader) {
   public BinlogFile firstFile() {
     ScanPage first =
         client.awaitRead(reader.scan(BinlogRecords.FILES, MetaKeys.endOf(BinlogRecords.FILES), 1));
-    return BinlogRecords.decode(first.pairs().get(0).value(), BinlogFile.class);
+    return BinlogCodec.decodeFile(first.pairs().get(0).value());
   }
 
   /** Returns some of the chunks that start at or after an offset and before {@code end}. */

@@ -5,6 +5,7 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.OptimisticTransaction;
 import io.arrowraft.sql.mysql.binlog.Events.Event;
 import io.arrowraft.sql.session.binlog.BinlogChunk;
+import io.arrowraft.sql.session.binlog.BinlogCodec;
 import io.arrowraft.sql.session.binlog.BinlogFile;
 import io.arrowraft.sql.session.binlog.BinlogPosition;
 import io.arrowraft.sql.session.binlog.BinlogRecords;
@@ -233,9 +234,8 @@ final class BinlogAppender {
         transaction -> {
           also.accept(transaction);
           newFiles.forEach(
-              each ->
-                  transaction.put(BinlogRecords.file(each.number()), BinlogRecords.encode(each)));
-          transaction.put(BinlogRecords.STATE, BinlogRecords.encode(next));
+              each -> transaction.put(BinlogRecords.file(each.number()), BinlogCodec.encode(each)));
+          transaction.put(BinlogRecords.STATE, BinlogCodec.encode(next));
         });
     meters.transactions().increment((double) (transactions - published.end().transactions()));
     meters.bytes().increment((double) unpublishedBytes);

@@ -15,6 +15,7 @@ import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.binlog.BinlogChanges;
+import io.arrowraft.sql.session.binlog.BinlogCodec;
 import io.arrowraft.sql.session.binlog.BinlogFile;
 import io.arrowraft.sql.session.binlog.BinlogRecords;
 import io.arrowraft.sql.session.binlog.BinlogState;
@@ -261,7 +262,7 @@ public final class BinlogWriter implements AutoCloseable {
           boolean unused = new StoredBinlog(client, transaction).databases().isEmpty();
           if (unused) {
             deleteFiles(transaction);
-            transaction.put(BinlogRecords.STATE, BinlogRecords.encode(state.deactivated()));
+            transaction.put(BinlogRecords.STATE, BinlogCodec.encode(state.deactivated()));
           }
           return unused;
         });
@@ -297,7 +298,7 @@ public final class BinlogWriter implements AutoCloseable {
         now,
         transaction -> {
           deleteFiles(transaction);
-          transaction.put(BinlogRecords.file(file.number()), BinlogRecords.encode(file));
+          transaction.put(BinlogRecords.file(file.number()), BinlogCodec.encode(file));
         });
     log.published().updateSafePoint(client);
   }

@@ -2,6 +2,7 @@ package io.arrowraft.sql.mysql.binlog;
 
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.sql.session.binlog.BinlogCodec;
 import io.arrowraft.sql.session.binlog.BinlogRecords;
 import io.arrowraft.sql.session.binlog.BinlogRecords.Lease;
 import io.arrowraft.sql.session.binlog.BinlogState;
@@ -78,7 +79,7 @@ final class WriterLease {
   private void renew(OptimisticTransaction transaction) {
     long until = transaction.timestamp().physicalMillis() + DURATION.toMillis();
     transaction.put(
-        BinlogRecords.LEASE, BinlogRecords.encode(new Lease(holder, server, until, error)));
+        BinlogRecords.LEASE, BinlogCodec.encode(new Lease(holder, server, until, error)));
     renewedNanos = System.nanoTime();
   }
 
@@ -100,7 +101,7 @@ final class WriterLease {
         transaction -> {
           if (isHeld(transaction)) {
             transaction.put(
-                BinlogRecords.LEASE, BinlogRecords.encode(new Lease("", server, 0, error)));
+                BinlogRecords.LEASE, BinlogCodec.encode(new Lease("", server, 0, error)));
           }
           return null;
         });

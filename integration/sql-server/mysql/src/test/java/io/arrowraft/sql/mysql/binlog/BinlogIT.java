@@ -27,6 +27,7 @@ import io.arrowraft.rpc.RpcMethods;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.mysql.MySqlFixture;
 import io.arrowraft.sql.mysql.binlog.LoggedDatabase.Position;
+import io.arrowraft.sql.session.binlog.BinlogCodec;
 import io.arrowraft.sql.session.binlog.BinlogRecords;
 import io.arrowraft.sql.session.binlog.BinlogState;
 import io.arrowraft.sql.session.binlog.StoredBinlog;
@@ -251,7 +252,7 @@ class BinlogIT {
         transaction ->
             transaction.put(
                 BinlogRecords.STATE,
-                BinlogRecords.encode(new BinlogState(uuid, true, 1, state.end(), ""))));
+                BinlogCodec.encode(new BinlogState(uuid, true, 1, state.end(), ""))));
     db.startWriter(settings -> settings);
 
     await("the log has restarted").until(() -> !db.value("@@server_uuid").equals(uuid));

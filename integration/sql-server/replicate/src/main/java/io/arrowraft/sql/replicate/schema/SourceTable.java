@@ -1,8 +1,5 @@
 package io.arrowraft.sql.replicate.schema;
 
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.util.StdConverter;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaEvolutionState;
@@ -13,7 +10,6 @@ import io.arrowraft.table.TableConstraint.ReferentialAction;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.change.SchemaStep;
-import io.arrowraft.table.codec.TableSchemaCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,28 +25,12 @@ import java.util.Set;
  * @param omissions describes the keys, defaults, expressions and checks that the schema lacks
  */
 public record SourceTable(
-    @JsonSerialize(converter = SourceTable.Encoder.class)
-        @JsonDeserialize(converter = SourceTable.Decoder.class)
-        TableSchema schema,
+    TableSchema schema,
     String characterSet,
     Map<Long, String> characterSets,
     boolean hiddenColumns,
     Set<Long> hiddenInputs,
     List<String> omissions) {
-  static final class Encoder extends StdConverter<TableSchema, byte[]> {
-    @Override
-    public byte[] convert(TableSchema schema) {
-      return TableSchemaCodec.encode(schema);
-    }
-  }
-
-  static final class Decoder extends StdConverter<byte[], TableSchema> {
-    @Override
-    public TableSchema convert(byte[] stored) {
-      return TableSchemaCodec.decode(stored);
-    }
-  }
-
   public SourceTable with(TableSchema other) {
     return new SourceTable(
         other, characterSet, characterSets, hiddenColumns, hiddenInputs, omissions);

@@ -1,7 +1,5 @@
 package io.arrowraft.sql.replicate.source;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.arrowraft.sql.session.binlog.GtidSet;
 import java.util.Comparator;
 import java.util.SortedMap;
@@ -22,25 +20,10 @@ public sealed interface SourcePosition {
   String text();
 
   /** Returns the kind and the text. */
-  @JsonValue
   default String describe() {
     return (this instanceof FileOffset ? "file" : this instanceof Gtids ? "GTID" : "MariaDB-GTID")
         + " "
         + text();
-  }
-
-  /** Reverses {@link #describe}. */
-  @JsonCreator
-  static SourcePosition parse(String described) {
-    String[] parts = described.split(" ", 2);
-    int colon = parts[1].lastIndexOf(':');
-    return switch (parts[0]) {
-      case "file" ->
-          new FileOffset(
-              parts[1].substring(0, colon), Long.parseLong(parts[1].substring(colon + 1)));
-      case "GTID" -> Gtids.of(parts[1]);
-      default -> Domains.of(parts[1]);
-    };
   }
 
   /** A position of a MySQL server without GTIDs. It has no meaning on another server. */

@@ -14,7 +14,6 @@ import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.replicate.schema.SourceTable;
 import io.arrowraft.sql.replicate.source.ReplicationException;
 import io.arrowraft.sql.replicate.state.ReplicaTable.Phase;
-import io.arrowraft.sql.session.binlog.BinlogRecords;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableConstraint.ForeignKey;
@@ -68,12 +67,11 @@ public final class ReplicaCatalog {
             stored -> {
               ReplicaCatalog found =
                   new ReplicaCatalog(
-                      client, namespace, BinlogRecords.decode(stored, ReplicationState.class));
+                      client, namespace, ReplicationCodec.decodeState(namespace, stored));
               Bytes prefix = MetaKeys.replicatedTable(namespace, "");
               for (KeyValue pair : client.await(PrefixScan.pairs(reader, prefix))) {
-                found.tables.put(
-                    pair.key().toUtf8().substring(prefix.toUtf8().length()),
-                    BinlogRecords.decode(pair.value(), ReplicaTable.class));
+                String name = pair.key().toUtf8().substring(prefix.toUtf8().length());
+                found.tables.put(name, ReplicationCodec.decodeTable(name, pair.value()));
               }
               return found;
             });
@@ -104,7 +102,7 @@ public final class ReplicaCatalog {
           ReplicaCatalog claimed =
               found.orElseGet(() -> new ReplicaCatalog(client, namespace, null));
           claimed.state = next.apply(found.map(ReplicaCatalog::state));
-          transaction.put(MetaKeys.replication(namespace), BinlogRecords.encode(claimed.state));
+          transaction.put(MetaKeys.replication(namespace), ReplicationCodec.encode(claimed.state));
           return claimed;
         });
   }
@@ -199,7 +197,8 @@ public final class ReplicaCatalog {
     after.forEach(
         (name, table) -> {
           if (!table.equals(tables.get(name))) {
-            transaction.put(MetaKeys.replicatedTable(namespace, name), BinlogRecords.encode(table));
+            transaction.put(
+                MetaKeys.replicatedTable(namespace, name), ReplicationCodec.encode(table));
           }
         });
   }
@@ -214,9 +213,9 @@ public final class ReplicaCatalog {
     requireOwner(
         client
             .await(transaction.get(key))
-            .map(stored -> BinlogRecords.decode(stored, ReplicationState.class)),
+            .map(stored -> ReplicationCodec.decodeState(namespace, stored)),
         state.owner());
-    transaction.put(key, BinlogRecords.encode(next));
+    transaction.put(key, ReplicationCodec.encode(next));
   }
 
   /** Returns the ids under which some tables have rows. */
