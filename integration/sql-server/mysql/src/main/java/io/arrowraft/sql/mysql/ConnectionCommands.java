@@ -1,12 +1,12 @@
 package io.arrowraft.sql.mysql;
 
 import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.binlog.dump.BinlogDump;
+import io.arrowraft.sql.binlog.dump.DumpRequest;
+import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.collation.name.NumberedCollation;
-import io.arrowraft.sql.mysql.binlog.BinlogDump;
-import io.arrowraft.sql.mysql.binlog.DumpRequest;
-import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ConnectionMemory;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;

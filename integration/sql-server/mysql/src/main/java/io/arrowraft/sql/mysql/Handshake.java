@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql;
 
 import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ClientSocket;
 import io.arrowraft.sql.mysql.wire.PacketReader;
 import io.arrowraft.sql.mysql.wire.PacketWriter;

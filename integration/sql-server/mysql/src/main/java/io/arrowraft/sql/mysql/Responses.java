@@ -1,8 +1,8 @@
 package io.arrowraft.sql.mysql;
 
 import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.value.ColumnDefinition;
 import io.arrowraft.sql.mysql.value.RowEncoder;
 import io.arrowraft.sql.mysql.wire.PacketWriter;

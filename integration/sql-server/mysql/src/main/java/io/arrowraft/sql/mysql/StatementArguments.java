@@ -1,11 +1,11 @@
 package io.arrowraft.sql.mysql;
 
 import io.arrowraft.sql.config.SqlSettings;
+import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.mysql.value.ArgumentDecoder;
-import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ConnectionMemory;
 import io.arrowraft.sql.mysql.wire.Payload;
 import java.nio.ByteBuffer;

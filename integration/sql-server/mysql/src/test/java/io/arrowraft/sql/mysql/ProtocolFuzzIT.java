@@ -2,9 +2,9 @@ package io.arrowraft.sql.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.mysql.value.ClientCharset;
 import io.arrowraft.sql.mysql.wire.ConnectionMemory;
 import io.arrowraft.sql.mysql.wire.PacketMemoryPool;
 import io.arrowraft.sql.mysql.wire.PacketReader;

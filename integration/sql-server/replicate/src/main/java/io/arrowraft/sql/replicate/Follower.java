@@ -58,7 +58,7 @@ final class Follower {
 
   /** Returns only by an exception. */
   void run() throws InterruptedException {
-    try (Copies copies = new Copies(replication);
+    try (CopyCoordinator copies = new CopyCoordinator(replication);
         SourceLog log = new SourceLog(replication.options().source(), state.position())) {
       copies.restart();
       Map<String, ReplicaTable> applied = null;

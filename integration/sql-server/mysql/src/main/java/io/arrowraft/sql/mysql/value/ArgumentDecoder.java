@@ -1,5 +1,7 @@
 package io.arrowraft.sql.mysql.value;
 
+import io.arrowraft.sql.encoding.ClientCharset;
+import io.arrowraft.sql.encoding.FieldType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.value.SqlValue;

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
+import io.arrowraft.sql.encoding.ClientCharset;
+import io.arrowraft.sql.encoding.FieldType;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.Column;

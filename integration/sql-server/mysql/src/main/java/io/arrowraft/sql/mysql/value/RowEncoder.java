@@ -1,6 +1,8 @@
 package io.arrowraft.sql.mysql.value;
 
 import io.arrowraft.sql.catalog.type.NumberDisplay;
+import io.arrowraft.sql.encoding.ClientCharset;
+import io.arrowraft.sql.encoding.FieldType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.runtime.DeclaredValues;
 import io.arrowraft.sql.expression.runtime.MySqlJson;

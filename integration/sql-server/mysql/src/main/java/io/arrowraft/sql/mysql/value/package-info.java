@@ -1,7 +1,7 @@
 /**
  * Converts between Catalyst's values and those of the MySQL protocol.
  *
- * <p>Requests: {@link io.arrowraft.sql.mysql.value.ClientCharset} decodes the text of a statement,
+ * <p>Requests: {@link io.arrowraft.sql.encoding.ClientCharset} decodes the text of a statement,
  * and {@link io.arrowraft.sql.mysql.value.ArgumentDecoder} the arguments of a prepared one.
  * Responses: {@link io.arrowraft.sql.mysql.value.ColumnDefinition} maps a column to a MySQL type,
  * and {@link io.arrowraft.sql.mysql.value.RowEncoder} writes rows in that type.

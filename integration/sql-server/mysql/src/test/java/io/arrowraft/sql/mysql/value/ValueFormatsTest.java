@@ -2,6 +2,7 @@ package io.arrowraft.sql.mysql.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.mysql.wire.Payload;

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.replicate.schema;
 
+import io.arrowraft.sql.binlog.json.BinaryJsonDecoder;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.replicate.binlog.RowImages;
@@ -177,7 +178,7 @@ public final class SourceValues {
       } else if (value instanceof byte[] bytes) {
         return switch (kind()) {
           case STRING -> decoder.apply(bytes);
-          case VARIANT -> BinaryJson.parse(bytes);
+          case VARIANT -> BinaryJsonDecoder.parse(bytes);
           // The binlog omits the padding.
           default ->
               type.name().equals("binary")

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import io.arrowraft.kv.txn.Transactions;
 import io.arrowraft.sql.session.EngineContext;

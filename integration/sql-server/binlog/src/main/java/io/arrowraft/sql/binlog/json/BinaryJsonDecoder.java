@@ -1,9 +1,10 @@
-package io.arrowraft.sql.replicate.schema;
+package io.arrowraft.sql.binlog.json;
 
 import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonBinary;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonFormatter;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonStringFormatter;
+import io.arrowraft.sql.replicate.schema.TableException;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.variant.FloatingDigits;
 import java.io.IOException;
@@ -15,14 +16,14 @@ import java.util.Locale;
  * Converts MySQL's binary JSON through the text that a query would return. The library formats
  * doubles, times and binary strings differently.
  */
-final class BinaryJson extends JsonStringFormatter {
+final class BinaryJsonDecoder extends JsonStringFormatter {
   private static final int PLAIN_DIGITS_MAX = 15;
 
   static Variant parse(byte[] bytes) {
     if (bytes.length == 0) {
       return Variant.NULL;
     }
-    BinaryJson text = new BinaryJson();
+    BinaryJsonDecoder text = new BinaryJsonDecoder();
     try {
       new JsonBinary(bytes) {
         @Override

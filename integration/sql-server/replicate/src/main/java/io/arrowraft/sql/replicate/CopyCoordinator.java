@@ -35,13 +35,13 @@ import java.util.stream.Collectors;
  * statement that invalidates it has raised the position that the table requires. Catching up
  * therefore needs only the rows of the binlog.
  */
-final class Copies implements AutoCloseable {
+final class CopyCoordinator implements AutoCloseable {
   private final Replication replication;
 
   /** Null unless a round is running. */
   private CopyRound round;
 
-  Copies(Replication replication) {
+  CopyCoordinator(Replication replication) {
     this.replication = replication;
   }
 

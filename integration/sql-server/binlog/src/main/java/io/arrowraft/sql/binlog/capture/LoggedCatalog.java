@@ -1,4 +1,4 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import io.arrowraft.catalog.name.NamespaceRecord;
 import io.arrowraft.catalog.record.MetaKeys;

@@ -1,6 +1,7 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.dump;
 
 import io.arrowraft.kv.KvClient;
+import io.arrowraft.sql.binlog.event.EventEncoder;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.session.binlog.BinlogChunk;
@@ -70,15 +71,15 @@ final class EventReader {
   /** Returns the next event. After a rotation, the reader is at the start of the next file. */
   byte[] next() {
     long start = offset;
-    byte[] header = read(new byte[Events.HEADER_BYTES], 0, start);
-    int length = Events.lengthOf(header);
-    if (length < Events.HEADER_BYTES
+    byte[] header = read(new byte[EventEncoder.HEADER_BYTES], 0, start);
+    int length = EventEncoder.lengthOf(header);
+    if (length < EventEncoder.HEADER_BYTES
         || length > EVENT_BYTES_MAX
-        || Events.endOf(header) != (int) (start + length)) {
+        || EventEncoder.endOf(header) != (int) (start + length)) {
       throw invalidOffset(file, start);
     }
     byte[] event = read(Arrays.copyOf(header, length), header.length, start);
-    if (Events.typeOf(event) == Events.ROTATE) {
+    if (EventEncoder.typeOf(event) == EventEncoder.ROTATE) {
       file++;
       offset = BinlogPosition.FIRST_OFFSET;
     }

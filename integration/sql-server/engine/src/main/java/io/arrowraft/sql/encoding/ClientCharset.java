@@ -1,4 +1,4 @@
-package io.arrowraft.sql.mysql.value;
+package io.arrowraft.sql.encoding;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;

@@ -3,13 +3,13 @@
  *
  * <p>Reading order: {@code BinlogWriter} repeats a {@code CaptureRound}, which merges the versions
  * of the {@code LoggedCatalog} ({@code CatalogEvents}, {@code AlterStatements}) with the sorted
- * {@code RowChanges} ({@code RowFormat}). {@code BinlogAppender} stores the {@code Events} under
+ * {@code RowChanges} ({@code RowFormat}). {@code BinlogAppender} stores the {@code EventEncoder} under
  * the {@code WriterLease}. {@code BinlogDump} sends them to a consumer.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>Events become visible in the transaction that advances the checkpoint. That transaction
+ *   <li>EventEncoder become visible in the transaction that advances the checkpoint. That transaction
  *       also writes the lease, so it fails in a server that has lost the lease.
  *   <li>Transactions are ordered by commit timestamp and then by start timestamp. A change of the
  *       catalog follows the rows that have its commit timestamp.

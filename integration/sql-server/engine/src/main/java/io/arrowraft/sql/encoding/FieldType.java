@@ -1,4 +1,4 @@
-package io.arrowraft.sql.mysql.value;
+package io.arrowraft.sql.encoding;
 
 /** The type codes of the protocol. */
 public final class FieldType {

@@ -1,14 +1,14 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import static io.arrowraft.sql.catalog.metadata.SqlQuoting.identifier;
 
+import io.arrowraft.sql.binlog.capture.CatalogEvents.Phase;
 import io.arrowraft.sql.catalog.metadata.ColumnDescription;
 import io.arrowraft.sql.catalog.metadata.MySqlCreateTable;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.metadata.TableKey;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.mysql.binlog.CatalogEvents.Phase;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;

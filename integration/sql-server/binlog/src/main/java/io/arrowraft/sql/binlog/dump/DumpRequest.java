@@ -1,4 +1,4 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.dump;
 
 import io.arrowraft.sql.mysql.wire.Payload;
 import io.arrowraft.sql.session.binlog.BinlogPosition;

@@ -1,7 +1,7 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.event;
 
 import io.arrowraft.keys.Timestamp;
-import io.arrowraft.sql.mysql.value.ClientCharset;
+import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.session.binlog.BinlogFile;
 import io.arrowraft.sql.session.binlog.BinlogState;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 
 /** Encodes the events of MySQL's binlog, version 4, with CRC-32 checksums. Not thread-safe. */
-final class Events {
+final class EventEncoder {
   // Event types.
   static final int QUERY = 2;
   static final int ROTATE = 4;

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import static io.arrowraft.sql.catalog.metadata.SqlQuoting.identifier;
 
@@ -9,6 +9,7 @@ import io.arrowraft.kv.ChangeIterator;
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.kv.keyvalue.ChangeRange;
 import io.arrowraft.kv.keyvalue.CommittedChange;
+import io.arrowraft.sql.binlog.event.EventEncoder;
 import io.arrowraft.sql.catalog.metadata.MySqlCreateTable;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
@@ -204,7 +205,7 @@ final class CatalogEvents {
   }
 
   private void ofDatabase(String name, String verb, String options) {
-    statement(name, verb + identifier(name) + options, Events.SUPPRESS_USE);
+    statement(name, verb + identifier(name) + options, EventEncoder.SUPPRESS_USE);
   }
 
   private void statement(String database, String sql, int flags) {
@@ -236,7 +237,7 @@ final class CatalogEvents {
         omission = Optional.of(RowFormat.omission(table, unfit));
         continue;
       }
-      log.row(at, format, Events.WRITE_ROWS, image.unsafeArray());
+      log.row(at, format, EventEncoder.WRITE_ROWS, image.unsafeArray());
       bytes += image.length();
       if (bytes >= COPY_BYTES) {
         log.endTransaction();

@@ -1,8 +1,10 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.binlog.event.EventEncoder.Event;
+import io.arrowraft.sql.binlog.json.BinaryJsonEncoder;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
-import io.arrowraft.sql.mysql.binlog.Events.Event;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
@@ -39,7 +41,7 @@ final class RowFormat {
     private static final int TABLES_MAX = 10_000;
 
     private final PacketWriter out = PacketWriter.detached();
-    private final BinaryJson json = new BinaryJson();
+    private final BinaryJsonEncoder json = new BinaryJsonEncoder();
     private final Map<TableSchema, RowFormat> formats = new IdentityHashMap<>();
 
     RowFormat of(TableSchema schema) {
@@ -50,7 +52,7 @@ final class RowFormat {
     }
   }
 
-  private RowFormat(TableSchema schema, PacketWriter out, BinaryJson json) {
+  private RowFormat(TableSchema schema, PacketWriter out, BinaryJsonEncoder json) {
     this.schema = schema;
     this.out = out;
     this.reader = new RowReader(schema);
@@ -73,13 +75,13 @@ final class RowFormat {
     byte[] metadata = out.take();
     out.begin().integer(schema.tableId(), TABLE_ID_BYTES).int2(1);
     for (String name : List.of(schema.namespace(), schema.name())) {
-      out.int1(Events.nameLength(Events.utf8(name))).bytes(Events.utf8(name)).zeros(1);
+      out.int1(EventEncoder.nameLength(EventEncoder.utf8(name))).bytes(EventEncoder.utf8(name)).zeros(1);
     }
     out.lengthEncoded(columns.size());
     columns.forEach(column -> out.int1(column.type()));
     out.lengthEncoded(metadata)
         .bytes(bitmap(position -> schema.columns().get(position).nullable()));
-    return new Event(Events.TABLE_MAP, 0, out.take());
+    return new Event(EventEncoder.TABLE_MAP, 0, out.take());
   }
 
   private byte[] bitmap(IntPredicate isSet) {
@@ -105,7 +107,7 @@ final class RowFormat {
         .int2(END_OF_STATEMENT | NO_FOREIGN_KEY_CHECKS);
     // The length of the extra data includes its own two bytes.
     out.int2(2).lengthEncoded(columns.size()).bytes(allColumns);
-    if (type == Events.UPDATE_ROWS) {
+    if (type == EventEncoder.UPDATE_ROWS) {
       out.bytes(allColumns);
     }
     return new Event(type, 0, out.bytes(images).take());

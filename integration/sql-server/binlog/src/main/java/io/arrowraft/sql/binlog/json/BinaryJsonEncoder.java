@@ -1,6 +1,7 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.json;
 
-import io.arrowraft.sql.mysql.value.FieldType;
+import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.encoding.FieldType;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.encoding.DecimalLayout;
@@ -21,7 +22,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Encodes a variant in MySQL's binary format for JSON, as MySQL would store its text. */
-final class BinaryJson {
+final class BinaryJsonEncoder {
   private static final int SMALL_OBJECT = 0;
   private static final int SMALL_ARRAY = 2;
   private static final int LITERAL = 4;
@@ -68,7 +69,7 @@ final class BinaryJson {
   private Value formatted(VariantReader in, int at) {
     String quoted =
         VariantPrinter.json(in, at, ZoneOffset.UTC, FloatingDigits.SHORTEST, Integer.MAX_VALUE);
-    return string(Events.utf8(quoted.substring(1, quoted.length() - 1)));
+    return string(EventEncoder.utf8(quoted.substring(1, quoted.length() - 1)));
   }
 
   private Value fixed(int type, long bits, int width) {
@@ -123,7 +124,7 @@ final class BinaryJson {
     for (int i = 0; i < in.count(at); i++) {
       Value child = value(in, in.child(at, i), depth + 1);
       if (object) {
-        fields.put(Events.utf8(in.name(at, i)), child);
+        fields.put(EventEncoder.utf8(in.name(at, i)), child);
       } else {
         values.add(child);
       }

@@ -1,11 +1,12 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import io.arrowraft.client.data.KeyValue;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.bulk.PairSorter;
 import io.arrowraft.kv.keyvalue.CommittedChange;
-import io.arrowraft.sql.mysql.binlog.RowFormat.Image;
+import io.arrowraft.sql.binlog.capture.RowFormat.Image;
+import io.arrowraft.sql.binlog.event.EventEncoder;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;
 import java.nio.ByteBuffer;
@@ -150,17 +151,17 @@ final class RowChanges implements AutoCloseable {
           log.gap(commit, change.value().toUtf8());
         }
       }
-      case DELETE -> row.accept(Events.DELETE_ROWS, value);
+      case DELETE -> row.accept(EventEncoder.DELETE_ROWS, value);
       case KEY_UPDATE, UPDATE -> {
         boolean deletes = phase == Phase.KEY_UPDATE && split.contains(table);
         int end = deletes ? Integer.BYTES + ByteBuffer.wrap(value).getInt() : value.length;
         row.accept(
-            deletes ? Events.DELETE_ROWS : Events.UPDATE_ROWS,
+            deletes ? EventEncoder.DELETE_ROWS : EventEncoder.UPDATE_ROWS,
             Arrays.copyOfRange(value, Integer.BYTES, end));
       }
       case REINSERT, INSERT -> {
         if (phase == Phase.INSERT || split.contains(table)) {
-          row.accept(Events.WRITE_ROWS, value);
+          row.accept(EventEncoder.WRITE_ROWS, value);
         }
       }
     }

@@ -1,9 +1,10 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.dump;
 
 import io.arrowraft.kv.KvClient;
+import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.binlog.event.EventEncoder.Event;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.mysql.binlog.Events.Event;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SessionState;
@@ -28,7 +29,7 @@ public final class BinlogDump {
   private final SessionState session;
   private final PacketWriter out;
   private final BooleanSupplier aborted;
-  private final Events events = new Events();
+  private final EventEncoder events = new EventEncoder();
   private final long heartbeatNanos;
   private long sentNanos = System.nanoTime();
   private EventReader reader;
@@ -140,11 +141,11 @@ public final class BinlogDump {
       }
       long start = reader.offset();
       byte[] event = reader.next();
-      int type = Events.typeOf(event);
-      if (type == Events.GTID) {
+      int type = EventEncoder.typeOf(event);
+      if (type == EventEncoder.GTID) {
         session.user().require(Privilege.REPLICATION_SLAVE, null, null);
-        skipping = executed.contains(uuid, Events.numberOf(event));
-      } else if (type == Events.ROTATE) {
+        skipping = executed.contains(uuid, EventEncoder.numberOf(event));
+      } else if (type == EventEncoder.ROTATE) {
         skipping = false;
       }
       if (skipping) {
@@ -152,19 +153,19 @@ public final class BinlogDump {
         continue;
       }
       // A replica derives its position from the lengths of the events that it receives.
-      if (start != reported && type != Events.ROTATE) {
+      if (start != reported && type != EventEncoder.ROTATE) {
         heartbeat(start, true);
       }
-      if (type == Events.GTID) {
+      if (type == EventEncoder.GTID) {
         byte[] first = reader.next();
-        requireNoGap(first, uuid + ":" + Events.numberOf(event));
+        requireNoGap(first, uuid + ":" + EventEncoder.numberOf(event));
         send(event);
         send(first);
       } else {
         requireNoGap(event, "the requested position");
         send(event);
       }
-      if (type == Events.ROTATE) {
+      if (type == EventEncoder.ROTATE) {
         announceFile(true);
       }
       reported = reader.offset();
@@ -173,22 +174,22 @@ public final class BinlogDump {
   }
 
   private void requireNoGap(byte[] event, String where) {
-    if (Events.typeOf(event) == Events.GAP) {
+    if (EventEncoder.typeOf(event) == EventEncoder.GAP) {
       throw failure(
           "The binlog has a gap at %s: %s. Take a new snapshot, or skip that GTID, which ends at %s:%d.",
-          where, Events.reasonOf(event), BinlogFile.nameOf(reader.file()), reader.offset());
+          where, EventEncoder.reasonOf(event), BinlogFile.nameOf(reader.file()), reader.offset());
     }
   }
 
   private void announceFile(boolean checksum) throws IOException {
-    send(events.rotate(reader.file(), reader.offset(), Events.ARTIFICIAL).encode(0, 0, checksum));
+    send(events.rotate(reader.file(), reader.offset(), EventEncoder.ARTIFICIAL).encode(0, 0, checksum));
   }
 
   /** Reports a position if that is required, or if the consumer's period has passed in silence. */
   private void heartbeat(long offset, boolean required) throws IOException {
     if (required || (heartbeatNanos > 0 && System.nanoTime() - sentNanos >= heartbeatNanos)) {
       send(
-          new Event(Events.HEARTBEAT, 0, Events.utf8(BinlogFile.nameOf(reader.file())))
+          new Event(EventEncoder.HEARTBEAT, 0, EventEncoder.utf8(BinlogFile.nameOf(reader.file())))
               .encode(0, offset, true));
       out.flush();
     }

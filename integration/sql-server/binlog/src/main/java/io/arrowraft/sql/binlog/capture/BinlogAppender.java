@@ -1,9 +1,10 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.OptimisticTransaction;
-import io.arrowraft.sql.mysql.binlog.Events.Event;
+import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.binlog.event.EventEncoder.Event;
 import io.arrowraft.sql.session.binlog.BinlogChunk;
 import io.arrowraft.sql.session.binlog.BinlogCodec;
 import io.arrowraft.sql.session.binlog.BinlogFile;
@@ -32,7 +33,7 @@ final class BinlogAppender {
   private final BinlogMeters meters;
   private final long fileBytes;
   private final UUID source;
-  private final Events events = new Events();
+  private final EventEncoder events = new EventEncoder();
 
   private BinlogState published;
   private BinlogFile file;
@@ -91,7 +92,7 @@ final class BinlogAppender {
   void row(Timestamp at, RowFormat format, int type, byte[] image) {
     if (!inTransaction) {
       start(at, false);
-      write(events.query(format.schema().namespace(), "BEGIN", Events.SUPPRESS_USE));
+      write(events.query(format.schema().namespace(), "BEGIN", EventEncoder.SUPPRESS_USE));
       inTransaction = true;
     }
     if (!format.equals(imageFormat) || type != imageType || images.size() >= ROWS_EVENT_BYTES) {
@@ -129,7 +130,7 @@ final class BinlogAppender {
   /** Adds a GTID at which consumers fail. The reason is a clause without a final period. */
   void gap(Timestamp at, String reason) {
     start(at, false);
-    write(new Event(Events.GAP, 0, Events.utf8(reason)));
+    write(new Event(EventEncoder.GAP, 0, EventEncoder.utf8(reason)));
     lastGap = "%s:%d: %s".formatted(source, transactions, reason);
     meters.gaps().increment();
     LOG.warn("The binlog has a gap: {}", lastGap);

@@ -1,14 +1,15 @@
-package io.arrowraft.sql.mysql.binlog;
+package io.arrowraft.sql.binlog.capture;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.planner.types.CatalystValues;
 import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.sql.binlog.json.BinaryJsonEncoder;
 import io.arrowraft.sql.catalog.metadata.ColumnDescription;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.encoding.ClientCharset;
+import io.arrowraft.sql.encoding.FieldType;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.mysql.value.ClientCharset;
-import io.arrowraft.sql.mysql.value.FieldType;
 import io.arrowraft.sql.mysql.value.RowEncoder;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.table.Column;
@@ -63,7 +64,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
   }
 
   /** Returns the format of a column, given the definition that the consumers have. */
-  static ColumnFormat of(Column column, ColumnDescription shown, BinaryJson json) {
+  static ColumnFormat of(Column column, ColumnDescription shown, BinaryJsonEncoder json) {
     DeclaredType type = shown.type();
     return switch (type.name()) {
       case "tinyint" -> integer(FieldType.TINY, type);
@@ -247,7 +248,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
   }
 
   /** A nested value has the document that a query in UTC returns. */
-  private static ColumnFormat json(Column column, BinaryJson json) {
+  private static ColumnFormat json(Column column, BinaryJsonEncoder json) {
     Function<Object, Variant> document =
         column.type().isNested()
             ? asText(column, RowEncoder::nestedJson).andThen(Variant::parseJson)
