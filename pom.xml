@@ -50,6 +50,7 @@
     <module>integration/tools/tpch</module>
     <module>integration/sql-server/parser</module>
     <module>integration/sql-server/engine</module>
+    <module>integration/sql-server/binlog</module>
     <module>integration/sql-server/mysql</module>
     <module>integration/sql-server/flight</module>
     <module>integration/sql-server/replicate</module>
@@ -190,6 +191,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-parser</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-binlog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-mysql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-flight</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-replicate</artifactId><version>${project.version}</version></dependency>

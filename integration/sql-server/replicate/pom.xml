@@ -14,6 +14,7 @@
   <description>Replication from MySQL and MariaDB</description>
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-engine</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-binlog</artifactId></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>mysql-binlog-connector-java</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <!-- MySQL's own driver is licensed under the GPL. This one works with both servers. -->

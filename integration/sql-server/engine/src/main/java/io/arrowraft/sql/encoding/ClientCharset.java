@@ -61,7 +61,7 @@ public enum ClientCharset {
     return collation;
   }
 
-  int characterBytesMax() {
+  public int characterBytesMax() {
     return characterBytesMax;
   }
 
@@ -93,7 +93,7 @@ public enum ClientCharset {
   }
 
   /** Returns empty if the bytes are not a string in this character set. */
-  Optional<String> tryDecode(byte[] bytes) {
+  public Optional<String> tryDecode(byte[] bytes) {
     if (this == LATIN1) {
       char[] characters = new char[bytes.length];
       for (int i = 0; i < bytes.length; i++) {

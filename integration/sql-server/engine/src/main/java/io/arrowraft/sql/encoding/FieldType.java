@@ -1,6 +1,6 @@
 package io.arrowraft.sql.encoding;
 
-/** The type codes of the protocol. */
+/** MySQL's type codes, for columns, statement parameters and the table maps of the binlog. */
 public final class FieldType {
   public static final int DECIMAL = 0;
   public static final int TINY = 1;

@@ -150,8 +150,8 @@ final class ConnectionCommands implements AutoCloseable {
       case RESET_CONNECTION -> reset();
       case STATISTICS -> statistics();
       case REGISTER_SLAVE -> registerReplica();
-      case BINLOG_DUMP -> dump(() -> DumpRequest.ofPosition(in));
-      case BINLOG_DUMP_GTID -> dump(() -> DumpRequest.ofGtids(in));
+      case BINLOG_DUMP -> dump(() -> BinlogPackets.decodeDump(in));
+      case BINLOG_DUMP_GTID -> dump(() -> BinlogPackets.decodeGtidDump(in));
       default ->
           throw SqlError.UNKNOWN_COMMAND.exception(
               "The protocol command 0x%02X is not supported. Use an SQL statement.", command);
@@ -218,9 +218,12 @@ final class ConnectionCommands implements AutoCloseable {
   /** A dump is not a statement, because it has no deadline and must not hold a snapshot. */
   private void dump(Supplier<DumpRequest> request) throws IOException {
     authorizeReplica("Binlog dump");
-    new BinlogDump(
-            server.engine().context().client(), session.state(), responses.out(), () -> aborted)
-        .run(request.get());
+    BinlogDump.run(
+        server.engine().context().client(),
+        session.state(),
+        request.get(),
+        new BinlogPackets(responses.out()),
+        () -> aborted);
     responses.endRows(0);
   }
 

@@ -9,8 +9,8 @@
  *   <li>After any failure, the work restarts from the committed records.
  * </ol>
  *
- * <p>Reading order: {@code Replicator}, {@code Follower}, {@code DdlReplay}, {@code CopyCoordinator}, {@code
- * Verification}. Decision record 0067 explains the design.
+ * <p>Reading order: {@code Replicator}, {@code Follower}, {@code DdlReplay}, {@code
+ * CopyCoordinator}, {@code Verification}. Decision record 0067 explains the design.
  *
  * <p>Threading: one thread follows the binlog and makes all commits. Only the package {@code copy}
  * works concurrently with it.

@@ -3,8 +3,9 @@ package io.arrowraft.sql.binlog.capture;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.OptimisticTransaction;
+import io.arrowraft.sql.binlog.event.BinlogEvent;
 import io.arrowraft.sql.binlog.event.EventEncoder;
-import io.arrowraft.sql.binlog.event.EventEncoder.Event;
+import io.arrowraft.sql.binlog.event.EventHeader;
 import io.arrowraft.sql.session.binlog.BinlogChunk;
 import io.arrowraft.sql.session.binlog.BinlogCodec;
 import io.arrowraft.sql.session.binlog.BinlogFile;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +55,7 @@ final class BinlogAppender {
   // The open transaction of rows, and its rows that are not in an event yet.
   private boolean inTransaction;
   private final ByteArrayOutputStream images = new ByteArrayOutputStream();
-  private RowFormat imageFormat;
+  private @Nullable RowFormat imageFormat;
   private int imageType;
 
   /** Creates an appender at the end of a log, whose last file is given. */
@@ -92,7 +94,7 @@ final class BinlogAppender {
   void row(Timestamp at, RowFormat format, int type, byte[] image) {
     if (!inTransaction) {
       start(at, false);
-      write(events.query(format.schema().namespace(), "BEGIN", EventEncoder.SUPPRESS_USE));
+      write(events.query(format.schema().namespace(), "BEGIN", EventHeader.SUPPRESS_USE));
       inTransaction = true;
     }
     if (!format.equals(imageFormat) || type != imageType || images.size() >= ROWS_EVENT_BYTES) {
@@ -104,7 +106,7 @@ final class BinlogAppender {
   }
 
   private void writeRows() {
-    if (images.size() > 0) {
+    if (imageFormat != null && images.size() > 0) {
       write(imageFormat.tableMap());
       write(imageFormat.rows(imageType, images.toByteArray()));
       images.reset();
@@ -122,7 +124,7 @@ final class BinlogAppender {
 
   /** Adds DDL as a separate transaction. */
   void statement(Timestamp at, String database, String sql, int flags) {
-    Event query = events.query(database, sql, flags);
+    BinlogEvent query = events.query(database, sql, flags);
     start(at, true);
     write(query);
   }
@@ -130,7 +132,7 @@ final class BinlogAppender {
   /** Adds a GTID at which consumers fail. The reason is a clause without a final period. */
   void gap(Timestamp at, String reason) {
     start(at, false);
-    write(new Event(EventEncoder.GAP, 0, EventEncoder.utf8(reason)));
+    write(events.gap(reason));
     lastGap = "%s:%d: %s".formatted(source, transactions, reason);
     meters.gaps().increment();
     LOG.warn("The binlog has a gap: {}", lastGap);
@@ -176,8 +178,8 @@ final class BinlogAppender {
     write(events.previousGtids(source, transactions));
   }
 
-  private void write(Event event) {
-    byte[] bytes = event.encode(commit.physicalMillis() / 1000, offset + event.length(), true);
+  private void write(BinlogEvent event) {
+    byte[] bytes = event.encode(commit.physicalMillis() / 1000, offset + event.length());
     unpublishedBytes += bytes.length;
     for (int done = 0; done < bytes.length; ) {
       int length = Math.min(bytes.length - done, CHUNK_BYTES - chunk.size());

@@ -9,7 +9,8 @@ import io.arrowraft.kv.ChangeIterator;
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.kv.keyvalue.ChangeRange;
 import io.arrowraft.kv.keyvalue.CommittedChange;
-import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.binlog.event.EventHeader;
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.sql.catalog.metadata.MySqlCreateTable;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
@@ -151,7 +152,8 @@ final class CatalogEvents {
       planAlteration(old, current);
     } else if (successor != null
         && definition(old, oldTables).equals(definition(successor, newTables))) {
-      replaceRows(added.remove(old.tableName()));
+      added.remove(old.tableName());
+      replaceRows(successor);
     } else {
       add(Phase.DROP, old, "DROP TABLE " + identifier(old.name()));
     }
@@ -205,7 +207,7 @@ final class CatalogEvents {
   }
 
   private void ofDatabase(String name, String verb, String options) {
-    statement(name, verb + identifier(name) + options, EventEncoder.SUPPRESS_USE);
+    statement(name, verb + identifier(name) + options, EventHeader.SUPPRESS_USE);
   }
 
   private void statement(String database, String sql, int flags) {
@@ -237,7 +239,7 @@ final class CatalogEvents {
         omission = Optional.of(RowFormat.omission(table, unfit));
         continue;
       }
-      log.row(at, format, EventEncoder.WRITE_ROWS, image.unsafeArray());
+      log.row(at, format, EventType.WRITE_ROWS, image.unsafeArray());
       bytes += image.length();
       if (bytes >= COPY_BYTES) {
         log.endTransaction();

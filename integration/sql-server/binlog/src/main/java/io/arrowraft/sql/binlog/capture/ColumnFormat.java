@@ -3,15 +3,15 @@ package io.arrowraft.sql.binlog.capture;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.planner.types.CatalystValues;
 import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.sql.binlog.event.EventBuffer;
 import io.arrowraft.sql.binlog.json.BinaryJsonEncoder;
 import io.arrowraft.sql.catalog.metadata.ColumnDescription;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.encoding.FieldType;
+import io.arrowraft.sql.encoding.SparkValueText;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.mysql.value.RowEncoder;
-import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.ZeroDates;
@@ -45,7 +45,7 @@ import org.apache.spark.unsafe.types.UTF8String;
  * @param encoder writes a canonical value, or throws {@link ValueException} if the type cannot hold
  *     it
  */
-record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> encoder) {
+record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, EventBuffer> encoder) {
   private static final int MICROS_DIGITS = 6;
   private static final int FRACTION_BITS = 24;
   private static final long MICROS_PER_SECOND = 1_000_000;
@@ -55,7 +55,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
   private static final int YEAR_ORIGIN = 1900;
 
   private static ColumnFormat of(
-      int type, BiConsumer<Object, PacketWriter> encoder, int... metadata) {
+      int type, BiConsumer<Object, EventBuffer> encoder, int... metadata) {
     byte[] bytes = new byte[metadata.length];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) metadata[i];
@@ -119,8 +119,12 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
 
   private static void require(boolean fits) {
     if (!fits) {
-      throw new ValueException("a value is outside the range of MySQL's type");
+      throw outOfRange();
     }
+  }
+
+  private static ValueException outOfRange() {
+    return new ValueException("a value is outside the range of MySQL's type");
   }
 
   private static ColumnFormat integer(int code, DeclaredType type) {
@@ -167,7 +171,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
   /** Writes the integer part of a time, and returns the microseconds that remain. */
   @FunctionalInterface
   private interface Seconds {
-    long write(long micros, PacketWriter out);
+    long write(long micros, EventBuffer out);
   }
 
   /** Spark and Java can store more fractional digits than the type has. MySQL would round them. */
@@ -189,7 +193,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
         digits);
   }
 
-  private static long datetime(long micros, PacketWriter out) {
+  private static long datetime(long micros, EventBuffer out) {
     require(micros <= DATETIME_MICROS_MAX);
     long packed = PackedTime.ofMicros(micros);
     if (micros - ZeroDates.MICROS < TimeUnit.DAYS.toMicros(1)) {
@@ -199,7 +203,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
     return Math.floorMod(micros, MICROS_PER_SECOND);
   }
 
-  private static long timestamp(long micros, PacketWriter out) {
+  private static long timestamp(long micros, EventBuffer out) {
     long seconds = micros == ZeroDates.MICROS ? 0 : micros / MICROS_PER_SECOND;
     require(micros == ZeroDates.MICROS || (seconds > 0 && seconds <= Integer.MAX_VALUE));
     out.bigEndian(seconds, 4);
@@ -207,7 +211,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
   }
 
   /** The fraction of a negative time is negative, and borrows from the integer part. */
-  private static long time(long micros, PacketWriter out) {
+  private static long time(long micros, EventBuffer out) {
     require(micros >= -TIME_MICROS_MAX && micros <= TIME_MICROS_MAX);
     long seconds = Math.abs(micros) / MICROS_PER_SECOND;
     long clock = (seconds / 3_600) << 12 | (seconds / 60 % 60) << 6 | (seconds % 60);
@@ -221,8 +225,11 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
     type.members().forEach(member -> positions.put(member, positions.size()));
     ToIntFunction<String> position =
         member -> {
-          require(positions.containsKey(member));
-          return positions.get(member);
+          Integer found = positions.get(member);
+          if (found == null) {
+            throw outOfRange();
+          }
+          return found;
         };
     if (type.name().equals("enum")) {
       int width = positions.size() < 256 ? 1 : 2;
@@ -251,7 +258,7 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
   private static ColumnFormat json(Column column, BinaryJsonEncoder json) {
     Function<Object, Variant> document =
         column.type().isNested()
-            ? asText(column, RowEncoder::nestedJson).andThen(Variant::parseJson)
+            ? asText(column, SparkValueText::nestedJson).andThen(Variant::parseJson)
             : Variant.class::cast;
     return of(
         FieldType.JSON,
@@ -282,8 +289,8 @@ record ColumnFormat(int type, Bytes metadata, BiConsumer<Object, PacketWriter> e
     Function<Object, String> text =
         PortableTable.hasMySqlType(column)
             ? String.class::cast
-            : asText(column, RowEncoder::castToString);
-    BiConsumer<Object, PacketWriter> encoder =
+            : asText(column, SparkValueText::castToString);
+    BiConsumer<Object, EventBuffer> encoder =
         (value, out) -> {
           byte[] bytes =
               value instanceof byte[] binary ? binary : encode(text.apply(value), type, latin1);

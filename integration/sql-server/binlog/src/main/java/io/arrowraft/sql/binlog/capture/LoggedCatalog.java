@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logged part of the catalog at one timestamp. Immutable.
@@ -128,7 +129,7 @@ record LoggedCatalog(
    * Returns a table whose changes are logged, or null. The versions of an import arrive long after
    * their timestamp, so its table is ignored until it ends, and is then copied.
    */
-  TableSchema followed(long tableId) {
+  @Nullable TableSchema followed(long tableId) {
     for (ImportMarker marker : imports.values()) {
       if (marker.range().intersection(TableKeys.tableRange(tableId)).isPresent()) {
         return null;

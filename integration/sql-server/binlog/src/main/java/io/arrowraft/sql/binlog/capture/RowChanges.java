@@ -6,7 +6,7 @@ import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.bulk.PairSorter;
 import io.arrowraft.kv.keyvalue.CommittedChange;
 import io.arrowraft.sql.binlog.capture.RowFormat.Image;
-import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;
 import java.nio.ByteBuffer;
@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts the changes of rows into transactions that a replica can apply. The stores keep only the
@@ -45,17 +46,19 @@ final class RowChanges implements AutoCloseable {
   private final RowFormat.Cache formats;
 
   /** Returns the schema of a table id before a commit timestamp, or null if it is not followed. */
-  private final BiFunction<Long, Timestamp, TableSchema> schemas;
+  private final BiFunction<Long, Timestamp, @Nullable TableSchema> schemas;
 
   /** The tables in which the current transaction's updates of keys are split. */
   private final Set<Long> split = new HashSet<>();
 
-  private KeyValue previous;
-  private KeyValue next;
+  private @Nullable KeyValue previous;
+  private @Nullable KeyValue next;
   private long bytes;
 
   RowChanges(
-      long sortBytes, RowFormat.Cache formats, BiFunction<Long, Timestamp, TableSchema> schemas) {
+      long sortBytes,
+      RowFormat.Cache formats,
+      BiFunction<Long, Timestamp, @Nullable TableSchema> schemas) {
     this.sorter = new PairSorter(sortBytes, Optional.empty());
     this.formats = formats;
     this.schemas = schemas;
@@ -71,15 +74,17 @@ final class RowChanges implements AutoCloseable {
     }
     Image before = change.previous().map(row -> image(change, table, row)).orElse(null);
     Image after = change.value().map(row -> image(change, table, row)).orElse(null);
-    if (before == null || after == null) {
-      if (before != null || after != null) {
-        add(
-            change,
-            table,
-            before == null ? Phase.INSERT : Phase.DELETE,
-            (before == null ? after : before).bytes());
-      }
-    } else if (!before.bytes().equals(after.bytes())) {
+    if (before != null && after != null) {
+      addUpdate(change, table, before, after);
+    } else if (before != null) {
+      add(change, table, Phase.DELETE, before.bytes());
+    } else if (after != null) {
+      add(change, table, Phase.INSERT, after.bytes());
+    }
+  }
+
+  private void addUpdate(CommittedChange change, TableSchema table, Image before, Image after) {
+    if (!before.bytes().equals(after.bytes())) {
       boolean ofKey = formats.of(table).changesUniqueKey(before, after);
       int length = before.bytes().length();
       ByteBuffer both = ByteBuffer.allocate(Integer.BYTES + length + after.bytes().length());
@@ -92,7 +97,7 @@ final class RowChanges implements AutoCloseable {
   }
 
   /** Returns null, and adds a gap, for a row that cannot be encoded. A retry would fail too. */
-  private Image image(CommittedChange change, TableSchema table, Bytes row) {
+  private @Nullable Image image(CommittedChange change, TableSchema table, Bytes row) {
     try {
       return formats.of(table).image(change.key(), row);
     } catch (RuntimeException unfit) {
@@ -151,23 +156,23 @@ final class RowChanges implements AutoCloseable {
           log.gap(commit, change.value().toUtf8());
         }
       }
-      case DELETE -> row.accept(EventEncoder.DELETE_ROWS, value);
+      case DELETE -> row.accept(EventType.DELETE_ROWS, value);
       case KEY_UPDATE, UPDATE -> {
         boolean deletes = phase == Phase.KEY_UPDATE && split.contains(table);
         int end = deletes ? Integer.BYTES + ByteBuffer.wrap(value).getInt() : value.length;
         row.accept(
-            deletes ? EventEncoder.DELETE_ROWS : EventEncoder.UPDATE_ROWS,
+            deletes ? EventType.DELETE_ROWS : EventType.UPDATE_ROWS,
             Arrays.copyOfRange(value, Integer.BYTES, end));
       }
       case REINSERT, INSERT -> {
         if (phase == Phase.INSERT || split.contains(table)) {
-          row.accept(EventEncoder.WRITE_ROWS, value);
+          row.accept(EventType.WRITE_ROWS, value);
         }
       }
     }
   }
 
-  private static boolean sharePrefix(KeyValue change, KeyValue other, int length) {
+  private static boolean sharePrefix(KeyValue change, @Nullable KeyValue other, int length) {
     return other != null
         && Arrays.equals(
             change.key().unsafeArray(), 0, length, other.key().unsafeArray(), 0, length);

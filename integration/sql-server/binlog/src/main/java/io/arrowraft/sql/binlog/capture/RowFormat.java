@@ -1,16 +1,18 @@
 package io.arrowraft.sql.binlog.capture;
 
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.sql.binlog.event.BinlogEvent;
+import io.arrowraft.sql.binlog.event.EventBuffer;
 import io.arrowraft.sql.binlog.event.EventEncoder;
-import io.arrowraft.sql.binlog.event.EventEncoder.Event;
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.sql.binlog.json.BinaryJsonEncoder;
 import io.arrowraft.sql.catalog.metadata.PortableTable;
-import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.error.CorruptRowException;
 import io.arrowraft.table.error.ValueException;
 import io.arrowraft.table.row.RowReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
@@ -29,18 +31,18 @@ final class RowFormat {
   private static final int TABLE_ID_BYTES = 6;
 
   private final TableSchema schema;
-  private final PacketWriter out;
+  private final EventBuffer out;
   private final RowReader reader;
   private final List<ColumnFormat> columns = new ArrayList<>();
   private final int[] uniquePositions;
   private final byte[] allColumns;
-  private final Event tableMap;
+  private final BinlogEvent tableMap;
 
   /** The buffers and the formats of a writer, which has one format for each table. */
   static final class Cache {
     private static final int TABLES_MAX = 10_000;
 
-    private final PacketWriter out = PacketWriter.detached();
+    private final EventBuffer out = new EventBuffer();
     private final BinaryJsonEncoder json = new BinaryJsonEncoder();
     private final Map<TableSchema, RowFormat> formats = new IdentityHashMap<>();
 
@@ -52,7 +54,7 @@ final class RowFormat {
     }
   }
 
-  private RowFormat(TableSchema schema, PacketWriter out, BinaryJsonEncoder json) {
+  private RowFormat(TableSchema schema, EventBuffer out, BinaryJsonEncoder json) {
     this.schema = schema;
     this.out = out;
     this.reader = new RowReader(schema);
@@ -69,19 +71,20 @@ final class RowFormat {
     this.tableMap = describe();
   }
 
-  private Event describe() {
+  private BinlogEvent describe() {
     out.begin();
     columns.forEach(column -> out.bytes(column.metadata().unsafeArray()));
     byte[] metadata = out.take();
     out.begin().integer(schema.tableId(), TABLE_ID_BYTES).int2(1);
     for (String name : List.of(schema.namespace(), schema.name())) {
-      out.int1(EventEncoder.nameLength(EventEncoder.utf8(name))).bytes(EventEncoder.utf8(name)).zeros(1);
+      byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
+      out.int1(EventEncoder.nameLength(utf8)).bytes(utf8).zeros(1);
     }
     out.lengthEncoded(columns.size());
     columns.forEach(column -> out.int1(column.type()));
     out.lengthEncoded(metadata)
         .bytes(bitmap(position -> schema.columns().get(position).nullable()));
-    return new Event(EventEncoder.TABLE_MAP, 0, out.take());
+    return new BinlogEvent(EventType.TABLE_MAP, 0, out.take());
   }
 
   private byte[] bitmap(IntPredicate isSet) {
@@ -96,21 +99,21 @@ final class RowFormat {
     return schema;
   }
 
-  Event tableMap() {
+  BinlogEvent tableMap() {
     return tableMap;
   }
 
   /** Returns the event for consecutive images. An update has two for each row. */
-  Event rows(int type, byte[] images) {
+  BinlogEvent rows(int type, byte[] images) {
     out.begin()
         .integer(schema.tableId(), TABLE_ID_BYTES)
         .int2(END_OF_STATEMENT | NO_FOREIGN_KEY_CHECKS);
     // The length of the extra data includes its own two bytes.
     out.int2(2).lengthEncoded(columns.size()).bytes(allColumns);
-    if (type == EventEncoder.UPDATE_ROWS) {
+    if (type == EventType.UPDATE_ROWS) {
       out.bytes(allColumns);
     }
-    return new Event(type, 0, out.bytes(images).take());
+    return new BinlogEvent(type, 0, out.bytes(images).take());
   }
 
   /** The values of a row, and their encoding. */
@@ -149,7 +152,7 @@ final class RowFormat {
       return "a stored row is corrupt";
     }
     return failure instanceof ValueException
-        ? failure.getMessage()
+        ? Objects.requireNonNull(failure.getMessage())
         : "the encoding failed with " + failure.getClass().getName();
   }
 }

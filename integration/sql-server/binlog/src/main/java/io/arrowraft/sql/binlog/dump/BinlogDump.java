@@ -1,11 +1,13 @@
 package io.arrowraft.sql.binlog.dump;
 
+import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.KvClient;
+import io.arrowraft.sql.binlog.event.BinlogEvent;
 import io.arrowraft.sql.binlog.event.EventEncoder;
-import io.arrowraft.sql.binlog.event.EventEncoder.Event;
+import io.arrowraft.sql.binlog.event.EventHeader;
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.session.binlog.BinlogFile;
@@ -25,42 +27,41 @@ import java.util.stream.Stream;
 public final class BinlogDump {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final KvClient client;
   private final SessionState session;
-  private final PacketWriter out;
+  private final EventReader reader;
+  private final EventSink sink;
   private final BooleanSupplier aborted;
   private final EventEncoder events = new EventEncoder();
   private final long heartbeatNanos;
   private long sentNanos = System.nanoTime();
-  private EventReader reader;
 
-  /** Creates a dump that ends when {@code aborted} becomes true. */
-  public BinlogDump(
-      KvClient client, SessionState session, PacketWriter out, BooleanSupplier aborted) {
-    this.client = client;
+  private BinlogDump(
+      SessionState session, EventReader reader, EventSink sink, BooleanSupplier aborted) {
     this.session = session;
-    this.out = out;
+    this.reader = reader;
+    this.sink = sink;
     this.aborted = aborted;
     this.heartbeatNanos =
-        option("heartbeat_period")
+        option(session, "heartbeat_period")
             .filter(text -> text.matches("[0-9]{1,18}"))
             .map(Long::parseLong)
             .orElse(0L);
   }
 
-  /** Consumers pass their options in user variables, which have an old and a new name. */
-  private Optional<String> option(String name) {
-    return Stream.of("@source_", "@master_")
-        .map(prefix -> session.variable(prefix + name).value())
-        .filter(Objects::nonNull)
-        .map(Object::toString)
-        .findFirst();
-  }
-
-  /** Returns at the end of the log, unless the request follows it. */
-  public void run(DumpRequest request) throws IOException {
+  /**
+   * Sends the requested events. Returns at the end of the log, unless the request follows it.
+   *
+   * @param aborted the dump fails when this becomes true
+   */
+  public static void run(
+      KvClient client,
+      SessionState session,
+      DumpRequest request,
+      EventSink sink,
+      BooleanSupplier aborted)
+      throws IOException {
     String checksum =
-        option("binlog_checksum")
+        option(session, "binlog_checksum")
             .orElseThrow(
                 () ->
                     failure(
@@ -69,20 +70,36 @@ public final class BinlogDump {
     BinlogState state =
         log.active()
             .orElseThrow(() -> failure("The binlog is off. Run ALTER DATABASE ... BINLOG = ON."));
-    reader =
+    EventReader reader =
         request
             .executed()
             .map(executed -> after(executed, log, state))
             .orElseGet(() -> at(request, log, state));
+    BinlogDump dump = new BinlogDump(session, reader, sink, aborted);
+    dump.sendPreamble(checksum, log.reader().timestamp());
+    dump.stream(state.uuid(), request.executed().orElseGet(GtidSet::new), request.follows());
+  }
+
+  /** Consumers pass their options in user variables, which have an old and a new name. */
+  private static Optional<String> option(SessionState session, String name) {
+    return Stream.of("@source_", "@master_")
+        .map(prefix -> session.variable(prefix + name).value())
+        .filter(Objects::nonNull)
+        .map(Object::toString)
+        .findFirst();
+  }
+
+  /** Sends the start position, and the file's format description if the dump starts after it. */
+  private void sendPreamble(String checksumAlgorithm, Timestamp now) throws IOException {
     // The first event precedes the format description, so it follows the consumer's choice.
-    announceFile(!checksum.equalsIgnoreCase("NONE"));
+    BinlogEvent start = currentPosition();
+    send(
+        checksumAlgorithm.equalsIgnoreCase("NONE")
+            ? start.encodeWithoutChecksum(0, 0)
+            : start.encode(0, 0));
     if (reader.offset() > BinlogPosition.FIRST_OFFSET) {
-      send(
-          events
-              .formatDescription()
-              .encode(log.reader().timestamp().physicalMillis() / 1000, 0, true));
+      send(events.formatDescription().encode(now.physicalMillis() / 1000, 0));
     }
-    stream(state.uuid(), request.executed().orElseGet(GtidSet::new), request.follows());
   }
 
   private static EventReader at(DumpRequest request, StoredBinlog log, BinlogState state) {
@@ -134,18 +151,18 @@ public final class BinlogDump {
         }
         heartbeat(reader.offset(), reported != reader.offset());
         reported = reader.offset();
-        out.flush();
+        sink.flush();
         LockSupport.parkNanos(POLL_NANOS);
         session.user().require(Privilege.REPLICATION_SLAVE, null, null);
         continue;
       }
       long start = reader.offset();
-      byte[] event = reader.next();
-      int type = EventEncoder.typeOf(event);
-      if (type == EventEncoder.GTID) {
+      StoredEvent event = reader.next();
+      int type = event.type();
+      if (type == EventType.GTID) {
         session.user().require(Privilege.REPLICATION_SLAVE, null, null);
-        skipping = executed.contains(uuid, EventEncoder.numberOf(event));
-      } else if (type == EventEncoder.ROTATE) {
+        skipping = executed.contains(uuid, event.gtidNumber());
+      } else if (type == EventType.ROTATE) {
         skipping = false;
       }
       if (skipping) {
@@ -153,50 +170,48 @@ public final class BinlogDump {
         continue;
       }
       // A replica derives its position from the lengths of the events that it receives.
-      if (start != reported && type != EventEncoder.ROTATE) {
+      if (start != reported && type != EventType.ROTATE) {
         heartbeat(start, true);
       }
-      if (type == EventEncoder.GTID) {
-        byte[] first = reader.next();
-        requireNoGap(first, uuid + ":" + EventEncoder.numberOf(event));
-        send(event);
-        send(first);
+      if (type == EventType.GTID) {
+        StoredEvent first = reader.next();
+        requireNoGap(first, uuid + ":" + event.gtidNumber());
+        send(event.bytes());
+        send(first.bytes());
       } else {
         requireNoGap(event, "the requested position");
-        send(event);
+        send(event.bytes());
       }
-      if (type == EventEncoder.ROTATE) {
-        announceFile(true);
+      if (type == EventType.ROTATE) {
+        send(currentPosition().encode(0, 0));
       }
       reported = reader.offset();
     }
     throw SqlError.SESSION_CLOSED.exception("The session was closed or killed. Connect again.");
   }
 
-  private void requireNoGap(byte[] event, String where) {
-    if (EventEncoder.typeOf(event) == EventEncoder.GAP) {
+  private void requireNoGap(StoredEvent event, String where) {
+    if (event.type() == EventType.INCIDENT) {
       throw failure(
           "The binlog has a gap at %s: %s. Take a new snapshot, or skip that GTID, which ends at %s:%d.",
-          where, EventEncoder.reasonOf(event), BinlogFile.nameOf(reader.file()), reader.offset());
+          where, event.gapReason(), BinlogFile.nameOf(reader.file()), reader.offset());
     }
   }
 
-  private void announceFile(boolean checksum) throws IOException {
-    send(events.rotate(reader.file(), reader.offset(), EventEncoder.ARTIFICIAL).encode(0, 0, checksum));
+  private BinlogEvent currentPosition() {
+    return events.rotate(reader.file(), reader.offset(), EventHeader.ARTIFICIAL);
   }
 
   /** Reports a position if that is required, or if the consumer's period has passed in silence. */
   private void heartbeat(long offset, boolean required) throws IOException {
     if (required || (heartbeatNanos > 0 && System.nanoTime() - sentNanos >= heartbeatNanos)) {
-      send(
-          new Event(EventEncoder.HEARTBEAT, 0, EventEncoder.utf8(BinlogFile.nameOf(reader.file())))
-              .encode(0, offset, true));
-      out.flush();
+      send(events.heartbeat(reader.file()).encode(0, offset));
+      sink.flush();
     }
   }
 
   private void send(byte[] event) throws IOException {
-    out.begin().int1(0).bytes(event).end();
+    sink.send(event);
     sentNanos = System.nanoTime();
   }
 

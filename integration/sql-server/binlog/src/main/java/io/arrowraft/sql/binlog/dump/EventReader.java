@@ -1,7 +1,8 @@
 package io.arrowraft.sql.binlog.dump;
 
 import io.arrowraft.kv.KvClient;
-import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.binlog.event.EventHeader;
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.session.binlog.BinlogChunk;
@@ -69,21 +70,22 @@ final class EventReader {
   }
 
   /** Returns the next event. After a rotation, the reader is at the start of the next file. */
-  byte[] next() {
+  StoredEvent next() {
     long start = offset;
-    byte[] header = read(new byte[EventEncoder.HEADER_BYTES], 0, start);
-    int length = EventEncoder.lengthOf(header);
-    if (length < EventEncoder.HEADER_BYTES
+    byte[] headerBytes = read(new byte[EventHeader.BYTES], 0, start);
+    EventHeader header = EventHeader.decode(headerBytes);
+    int length = header.length();
+    if (length < EventHeader.BYTES
         || length > EVENT_BYTES_MAX
-        || EventEncoder.endOf(header) != (int) (start + length)) {
+        || (int) header.end() != (int) (start + length)) {
       throw invalidOffset(file, start);
     }
-    byte[] event = read(Arrays.copyOf(header, length), header.length, start);
-    if (EventEncoder.typeOf(event) == EventEncoder.ROTATE) {
+    byte[] event = read(Arrays.copyOf(headerBytes, length), EventHeader.BYTES, start);
+    if (header.type() == EventType.ROTATE) {
       file++;
       offset = BinlogPosition.FIRST_OFFSET;
     }
-    return event;
+    return new StoredEvent(header.type(), event);
   }
 
   private byte[] read(byte[] target, int from, long start) {

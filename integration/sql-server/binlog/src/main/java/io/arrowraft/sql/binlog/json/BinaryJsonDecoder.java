@@ -4,7 +4,6 @@ import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonBinary;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonFormatter;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonStringFormatter;
-import io.arrowraft.sql.replicate.schema.TableException;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.variant.FloatingDigits;
 import java.io.IOException;
@@ -16,34 +15,33 @@ import java.util.Locale;
  * Converts MySQL's binary JSON through the text that a query would return. The library formats
  * doubles, times and binary strings differently.
  */
-final class BinaryJsonDecoder extends JsonStringFormatter {
+public final class BinaryJsonDecoder extends JsonStringFormatter {
   private static final int PLAIN_DIGITS_MAX = 15;
 
-  static Variant parse(byte[] bytes) {
+  private BinaryJsonDecoder() {}
+
+  /** Decodes a document, or throws {@link IOException} if the bytes are invalid. */
+  public static Variant decode(byte[] bytes) throws IOException {
     if (bytes.length == 0) {
       return Variant.NULL;
     }
     BinaryJsonDecoder text = new BinaryJsonDecoder();
-    try {
-      new JsonBinary(bytes) {
-        @Override
-        protected void parseTime(JsonFormatter formatter) throws IOException {
-          long signed = readInt64();
-          long packed = Math.abs(signed);
-          formatter.value(
-              String.format(
-                  Locale.ROOT,
-                  "%s%02d:%02d:%02d.%06d",
-                  signed < 0 ? "-" : "",
-                  packed >> 36,
-                  packed >> 30 & 63,
-                  packed >> 24 & 63,
-                  packed & 0xFF_FFFF));
-        }
-      }.parse(text);
-    } catch (IOException corrupt) {
-      throw new TableException("a JSON value is invalid: %s", corrupt.getMessage());
-    }
+    new JsonBinary(bytes) {
+      @Override
+      protected void parseTime(JsonFormatter formatter) throws IOException {
+        long signed = readInt64();
+        long packed = Math.abs(signed);
+        formatter.value(
+            String.format(
+                Locale.ROOT,
+                "%s%02d:%02d:%02d.%06d",
+                signed < 0 ? "-" : "",
+                packed >> 36,
+                packed >> 30 & 63,
+                packed >> 24 & 63,
+                packed & 0xFF_FFFF));
+      }
+    }.parse(text);
     return Variant.parseJson(text.getString());
   }
 

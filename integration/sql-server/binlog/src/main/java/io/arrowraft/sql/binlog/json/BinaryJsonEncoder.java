@@ -1,8 +1,7 @@
 package io.arrowraft.sql.binlog.json;
 
-import io.arrowraft.sql.binlog.event.EventEncoder;
+import io.arrowraft.sql.binlog.event.EventBuffer;
 import io.arrowraft.sql.encoding.FieldType;
-import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.encoding.DecimalLayout;
 import io.arrowraft.table.error.ValueException;
@@ -11,6 +10,7 @@ import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantPrinter;
 import io.arrowraft.table.variant.VariantReader;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Encodes a variant in MySQL's binary format for JSON, as MySQL would store its text. */
-final class BinaryJsonEncoder {
+public final class BinaryJsonEncoder {
   private static final int SMALL_OBJECT = 0;
   private static final int SMALL_ARRAY = 2;
   private static final int LITERAL = 4;
@@ -38,7 +38,7 @@ final class BinaryJsonEncoder {
   private static final Comparator<byte[]> NAME_ORDER =
       Comparator.<byte[]>comparingInt(name -> name.length).thenComparing(Arrays::compareUnsigned);
 
-  private final PacketWriter out = PacketWriter.detached();
+  private final EventBuffer out = new EventBuffer();
 
   private record Value(int type, byte[] data) {
     boolean isInlinedIn(int width) {
@@ -46,7 +46,8 @@ final class BinaryJsonEncoder {
     }
   }
 
-  byte[] encode(Variant document) {
+  /** Encodes a document, or throws {@link ValueException} if MySQL cannot store it. */
+  public byte[] encode(Variant document) {
     Value value = value(VariantReader.of(document.metadata(), document.value()), 0, 1);
     return out.begin().int1(value.type()).bytes(value.data()).take();
   }
@@ -69,7 +70,7 @@ final class BinaryJsonEncoder {
   private Value formatted(VariantReader in, int at) {
     String quoted =
         VariantPrinter.json(in, at, ZoneOffset.UTC, FloatingDigits.SHORTEST, Integer.MAX_VALUE);
-    return string(EventEncoder.utf8(quoted.substring(1, quoted.length() - 1)));
+    return string(quoted.substring(1, quoted.length() - 1).getBytes(StandardCharsets.UTF_8));
   }
 
   private Value fixed(int type, long bits, int width) {
@@ -124,7 +125,7 @@ final class BinaryJsonEncoder {
     for (int i = 0; i < in.count(at); i++) {
       Value child = value(in, in.child(at, i), depth + 1);
       if (object) {
-        fields.put(EventEncoder.utf8(in.name(at, i)), child);
+        fields.put(in.name(at, i).getBytes(StandardCharsets.UTF_8), child);
       } else {
         values.add(child);
       }

@@ -1,6 +1,6 @@
 /**
- * The stored form of the binlog, which every SQL server reads. The package {@code
- * io.arrowraft.sql.mysql.binlog} writes and serves it.
+ * The stored form of the binlog, which every SQL server reads. The module {@code
+ * arrowraft-sql-binlog} writes and serves it.
  *
  * <p>Invariants:
  *

@@ -3,6 +3,7 @@ package io.arrowraft.sql.mysql.value;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.encoding.FieldType;
+import io.arrowraft.sql.encoding.SparkValueText;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.runtime.DeclaredValues;
 import io.arrowraft.sql.expression.runtime.MySqlJson;
@@ -21,17 +22,12 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.Cast;
-import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.json.StructsToJsonEvaluator;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.ByteType;
 import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.IntegerType;
 import org.apache.spark.sql.types.LongType;
@@ -40,8 +36,6 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.TimeType;
 import org.apache.spark.sql.types.VariantType;
 import org.apache.spark.unsafe.types.UTF8String;
-import scala.Option;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Encodes the rows of one result, in the text or the binary protocol. */
 public final class RowEncoder {
@@ -128,7 +122,7 @@ public final class RowEncoder {
       case FieldType.TIMESTAMP -> dateTime(zone, digits);
       case FieldType.TIME -> time(type instanceof TimeType ? 1_000 : 1, digits);
       case FieldType.JSON -> json(type);
-      default -> text(type, castToString(type, zone));
+      default -> text(type, SparkValueText.castToString(type, zone));
     };
   }
 
@@ -269,33 +263,10 @@ public final class RowEncoder {
     if (type instanceof VariantType) {
       return (row, i, out) -> string(MySqlJson.text(row.getVariant(i)), out);
     }
-    return text(type, nestedJson(type, zone));
+    return text(type, SparkValueText.nestedJson(type, zone));
   }
 
   private ValueEncoder text(DataType type, Function<Object, UTF8String> format) {
     return (row, i, out) -> string(format.apply(row.get(i, type)), out);
-  }
-
-  /** Returns the function that formats a Catalyst array, map or struct. It is not thread-safe. */
-  public static Function<Object, UTF8String> nestedJson(DataType type, ZoneId zone) {
-    // By default, Spark omits NULL fields and the microseconds of timestamps.
-    Map<String, String> options =
-        Map.of(
-            "ignoreNullFields", "false",
-            "timestampFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSSSSXXX",
-            "timestampNTZFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSSSS");
-    StructsToJsonEvaluator json =
-        new StructsToJsonEvaluator(
-            scala.collection.immutable.Map.from(CollectionConverters.asScala(options)),
-            type,
-            Option.apply(zone.getId()));
-    return value -> (UTF8String) json.evaluate(value);
-  }
-
-  /** Returns the function that formats the Catalyst values of a type that MySQL lacks. */
-  public static Function<Object, UTF8String> castToString(DataType type, ZoneId zone) {
-    Option<String> zoneId = Option.apply(zone.getId());
-    return value ->
-        (UTF8String) new Cast(new Literal(value, type), DataTypes.StringType, zoneId).eval(null);
   }
 }

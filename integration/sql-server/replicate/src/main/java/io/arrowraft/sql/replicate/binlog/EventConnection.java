@@ -186,7 +186,7 @@ final class EventConnection extends BinaryLogClient implements AutoCloseable {
       try {
         RawEvent event =
             Objects.requireNonNull(RawEvent.read(in, checksums), "the stream has ended");
-        if (event.type() == RawEvent.FORMAT_DESCRIPTION) {
+        if (event.isFormatDescription()) {
           checksums = event.body()[event.body().length - 1] != 0;
         }
         if (!capacity.tryAcquire(weight(event), STALL_MAX.toSeconds(), TimeUnit.SECONDS)) {

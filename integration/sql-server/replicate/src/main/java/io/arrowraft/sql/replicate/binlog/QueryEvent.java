@@ -1,5 +1,6 @@
 package io.arrowraft.sql.replicate.binlog;
 
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.sql.replicate.source.SourcePosition;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -35,7 +36,7 @@ final class QueryEvent {
 
   QueryEvent(RawEvent event, boolean mariaDb) {
     ByteBuffer body = event.buffer();
-    int variables = event.type() == RawEvent.QUERY ? FIXED_BYTES : LOAD_FIXED_BYTES;
+    int variables = event.type() == EventType.QUERY ? FIXED_BYTES : LOAD_FIXED_BYTES;
     int databaseAt = variables + (body.getShort(11) & 0xFFFF);
     int sqlAt = databaseAt + (body.get(8) & 0xFF) + 1;
     readVariables(body.position(variables).limit(databaseAt), mariaDb);

@@ -5,6 +5,7 @@ import com.github.shyiko.mysql.binlog.event.TableMapEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.AbstractRowsEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.event.deserialization.TableMapEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.table.ZeroDates;
 import java.io.IOException;
 import java.io.Serializable;
@@ -44,7 +45,7 @@ public record RowImages(List<Change> changes, boolean cascades) implements Event
      * @throws DateTimeException if a date does not exist
      */
     public RowImages read(SourceEvent.Rows rows) throws IOException {
-      if (rows.type() == RawEvent.PARTIAL_UPDATE_ROWS) {
+      if (rows.type() == EventType.PARTIAL_UPDATE_ROWS) {
         throw new IOException("a session has set binlog_row_value_options to PARTIAL_JSON");
       }
       if (!Arrays.equals(encodedTable, rows.tableMap())) {
@@ -80,11 +81,11 @@ public record RowImages(List<Change> changes, boolean cascades) implements Event
     public RowImages deserialize(ByteArrayInputStream in) throws IOException {
       long tableId = in.readLong(6);
       int flags = in.readInteger(2);
-      if (type >= RawEvent.WRITE_ROWS) {
+      if (type >= EventType.WRITE_ROWS) {
         in.read(in.readInteger(2) - 2);
       }
-      boolean hasBefore = type != RawEvent.WRITE_ROWS && type != RawEvent.WRITE_ROWS_V1;
-      boolean hasAfter = type != RawEvent.DELETE_ROWS && type != RawEvent.DELETE_ROWS_V1;
+      boolean hasBefore = type != EventType.WRITE_ROWS && type != EventType.WRITE_ROWS_V1;
+      boolean hasAfter = type != EventType.DELETE_ROWS && type != EventType.DELETE_ROWS_V1;
       int count = in.readPackedInteger();
       BitSet columns = in.readBitSet(count, true);
       if (hasBefore && hasAfter) {

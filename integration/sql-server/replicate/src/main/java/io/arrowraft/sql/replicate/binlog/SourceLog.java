@@ -5,6 +5,7 @@ import com.github.shyiko.mysql.binlog.event.MySqlGtid;
 import com.github.shyiko.mysql.binlog.event.deserialization.GtidEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.event.deserialization.GtidTaggedEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
+import io.arrowraft.sql.binlog.event.EventType;
 import io.arrowraft.sql.replicate.source.ReplicationException;
 import io.arrowraft.sql.replicate.source.SourceAddress;
 import io.arrowraft.sql.replicate.source.SourceException;
@@ -126,9 +127,9 @@ public final class SourceLog implements AutoCloseable {
   }
 
   private void accept(RawEvent event) throws IOException {
-    if (event.type() == RawEvent.HEARTBEAT) {
+    if (event.type() == EventType.HEARTBEAT) {
       return;
-    } else if (event.type() == RawEvent.FORMAT_DESCRIPTION) {
+    } else if (event.type() == EventType.FORMAT_DESCRIPTION) {
       ready.add(new SourceEvent.File(file, event.seconds()));
       return;
     } else if (offset != null && payload == null && event.end() != 0) {
@@ -137,24 +138,27 @@ public final class SourceLog implements AutoCloseable {
     }
     ByteBuffer body = event.buffer();
     switch (event.type()) {
-      case RawEvent.GTID, RawEvent.ANONYMOUS_GTID, RawEvent.TAGGED_GTID, RawEvent.MARIADB_GTID ->
+      case EventType.GTID,
+          EventType.ANONYMOUS_GTID,
+          EventType.TAGGED_GTID,
+          EventType.MARIADB_GTID ->
           begin(event);
-      case RawEvent.QUERY, RawEvent.EXECUTE_LOAD_QUERY -> query(new QueryEvent(event, mariaDb));
-      case RawEvent.TABLE_MAP -> {
+      case EventType.QUERY, EventType.EXECUTE_LOAD_QUERY -> query(new QueryEvent(event, mariaDb));
+      case EventType.TABLE_MAP -> {
         long tableId = body.getLong() & TABLE_ID_MASK;
         tables.put(tableId, new MappedTable(name(body), name(body), event.body()));
       }
-      case RawEvent.WRITE_ROWS_V1,
-          RawEvent.UPDATE_ROWS_V1,
-          RawEvent.DELETE_ROWS_V1,
-          RawEvent.WRITE_ROWS,
-          RawEvent.UPDATE_ROWS,
-          RawEvent.DELETE_ROWS,
-          RawEvent.PARTIAL_UPDATE_ROWS ->
+      case EventType.WRITE_ROWS_V1,
+          EventType.UPDATE_ROWS_V1,
+          EventType.DELETE_ROWS_V1,
+          EventType.WRITE_ROWS,
+          EventType.UPDATE_ROWS,
+          EventType.DELETE_ROWS,
+          EventType.PARTIAL_UPDATE_ROWS ->
           rows(event);
-      case RawEvent.TRANSACTION_PAYLOAD -> payload = decompress(event);
-      case RawEvent.XID -> end();
-      case RawEvent.XA_PREPARE -> {
+      case EventType.TRANSACTION_PAYLOAD -> payload = decompress(event);
+      case EventType.XID -> end();
+      case EventType.XA_PREPARE -> {
         boolean onePhase = body.get() != 0;
         if (onePhase) {
           ready.add(
@@ -168,7 +172,7 @@ public final class SourceLog implements AutoCloseable {
   }
 
   private void other(RawEvent event) {
-    if (event.type() == RawEvent.ROTATE) {
+    if (event.type() == EventType.ROTATE) {
       file =
           new String(
               event.body(), Long.BYTES, event.body().length - Long.BYTES, StandardCharsets.UTF_8);
@@ -190,10 +194,10 @@ public final class SourceLog implements AutoCloseable {
     }
     ByteArrayInputStream in = RawEvent.input(event.body());
     standalone = true;
-    mariaDb = event.type() == RawEvent.MARIADB_GTID;
+    mariaDb = event.type() == EventType.MARIADB_GTID;
     if (offset != null) {
       id = offset;
-    } else if (event.type() == RawEvent.MARIADB_GTID) {
+    } else if (event.type() == EventType.MARIADB_GTID) {
       long sequence = in.readLong(8);
       id = SourcePosition.Domains.of(in.readLong(4) + "-" + event.serverId() + "-" + sequence);
       int flags = in.read();
@@ -208,13 +212,13 @@ public final class SourceLog implements AutoCloseable {
             "The source has logged %s after %s, which is out of order. Set gtid_strict_mode, give each writable server its own gtid_domain_id, and run the command with --copy-again.",
             id.describe(), position.describe());
       }
-    } else if (event.type() == RawEvent.GTID) {
+    } else if (event.type() == EventType.GTID) {
       MySqlGtid gtid = new GtidEventDataDeserializer().deserialize(in).getMySqlGtid();
       long number = gtid.getTransactionId();
       id =
           new SourcePosition.Gtids(
               new GtidSet().add(gtid.getServerId().toString(), number, number));
-    } else if (event.type() == RawEvent.TAGGED_GTID) {
+    } else if (event.type() == EventType.TAGGED_GTID) {
       id =
           SourcePosition.Gtids.of(
               new GtidTaggedEventDataDeserializer().deserialize(in).getMySqlGtid().toString());

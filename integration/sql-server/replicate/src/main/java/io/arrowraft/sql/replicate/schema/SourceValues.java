@@ -12,6 +12,7 @@ import io.arrowraft.table.Variant;
 import io.arrowraft.table.ZeroDates;
 import io.arrowraft.table.evaluation.MySqlDecimals;
 import io.arrowraft.table.evaluation.RowRules;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -178,7 +179,7 @@ public final class SourceValues {
       } else if (value instanceof byte[] bytes) {
         return switch (kind()) {
           case STRING -> decoder.apply(bytes);
-          case VARIANT -> BinaryJsonDecoder.parse(bytes);
+          case VARIANT -> json(bytes);
           // The binlog omits the padding.
           default ->
               type.name().equals("binary")
@@ -210,6 +211,14 @@ public final class SourceValues {
       return BitSet.valueOf(new long[] {number}).stream()
           .mapToObj(members::get)
           .collect(Collectors.joining(","));
+    }
+  }
+
+  private static Variant json(byte[] binary) {
+    try {
+      return BinaryJsonDecoder.decode(binary);
+    } catch (IOException corrupt) {
+      throw new TableException("a JSON value is invalid: %s", corrupt.getMessage());
     }
   }
 }
