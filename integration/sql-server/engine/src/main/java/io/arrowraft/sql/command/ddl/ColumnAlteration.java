@@ -6,10 +6,10 @@ import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.metadata.TableKey;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.command.ddl.TableElement.Attributes;
-import io.arrowraft.sql.command.ddl.TableElement.CheckSpec;
-import io.arrowraft.sql.command.ddl.TableElement.ColumnSpec;
-import io.arrowraft.sql.command.ddl.TableElement.ConditionSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.Attributes;
+import io.arrowraft.sql.command.ddl.ElementSpec.CheckSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.ColumnSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.ConditionSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.StatementParser;
@@ -111,9 +111,13 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     return new StoredValues(schemas, table().columns());
   }
 
-  /** Gives a column a new definition, which is followed by its inline constraints. */
-  void changeColumn(String name, List<TableElement> elements, Optional<ColumnPosition> position) {
-    ColumnSpec wanted = ((ColumnSpec) elements.get(0)).inheriting(inheritedCollation());
+  /** Gives a column a new definition, and adds its inline constraints. */
+  void changeColumn(
+      String name,
+      ColumnSpec column,
+      List<ElementSpec> constraints,
+      Optional<ColumnPosition> position) {
+    ColumnSpec wanted = column.inheriting(inheritedCollation());
     Attributes given = wanted.attributes();
     renameColumn(name, wanted.name());
     Column old = keys.column(wanted.name());
@@ -136,9 +140,8 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
       setDefault(old.name(), given.defaultValue());
     }
     checks.forEach(keys::add);
-    elements.stream()
-        .skip(1)
-        .filter(each -> !(inKey && each instanceof TableElement.PrimaryKeySpec))
+    constraints.stream()
+        .filter(each -> !(inKey && each instanceof ElementSpec.PrimaryKeySpec))
         .forEach(keys::add);
   }
 

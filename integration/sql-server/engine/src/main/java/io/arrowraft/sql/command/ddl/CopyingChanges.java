@@ -106,7 +106,7 @@ final class CopyingChanges {
   }
 
   /** Translates a column, without its default or generation expression. */
-  static ColumnDefinition column(TableSchema table, TableElement.ColumnSpec column) {
+  static ColumnDefinition column(TableSchema table, ElementSpec.ColumnSpec column) {
     ColumnDefinition translated =
         CreateTableTranslator.definition(
                 table.tableName(),

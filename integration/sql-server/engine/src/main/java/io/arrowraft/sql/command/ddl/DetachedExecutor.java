@@ -6,6 +6,7 @@ import io.arrowraft.sql.execute.route.QueryRouter;
 import io.arrowraft.sql.optimize.BoundStatement;
 import io.arrowraft.sql.optimize.SqlPlanner;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.tree.ddl.CreateMode;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;

@@ -4,10 +4,10 @@ import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.sql.catalog.metadata.AutoIncrement;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.metadata.TableKey;
-import io.arrowraft.sql.command.ddl.TableElement.CheckSpec;
-import io.arrowraft.sql.command.ddl.TableElement.ConditionSpec;
-import io.arrowraft.sql.command.ddl.TableElement.ForeignKeySpec;
-import io.arrowraft.sql.command.ddl.TableElement.IndexSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.CheckSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.ConditionSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.ForeignKeySpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.IndexSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
@@ -45,6 +45,14 @@ final class MySqlAlteration {
 
   void apply(TableChange change) {
     changes.apply(change);
+  }
+
+  /** Sets a table property, or removes it if the value is empty. */
+  void setProperty(String name, Optional<String> value) {
+    apply(
+        value.isPresent()
+            ? TableChange.setProperty(name, value.get())
+            : TableChange.removeProperty(name));
   }
 
   /** Sets the collation that new columns inherit. */
@@ -85,7 +93,7 @@ final class MySqlAlteration {
   }
 
   /** Adds an index or a constraint. */
-  void add(TableElement element) {
+  void add(ElementSpec element) {
     if (element instanceof IndexSpec index) {
       addIndex(index);
       // As in MySQL, a descending column does not replace an ascending one.
@@ -108,7 +116,7 @@ final class MySqlAlteration {
       addForeignKey(key);
     } else if (table().primaryKeyColumns().isEmpty()) {
       List<String> key =
-          ((TableElement.PrimaryKeySpec) element).columns().stream().map(this::keyColumn).toList();
+          ((ElementSpec.PrimaryKeySpec) element).columns().stream().map(this::keyColumn).toList();
       changes.redefine(table -> CopyingChanges.withPrimaryKey(table, key));
     } else {
       throw SqlError.MULTIPLE_PRIMARY_KEYS.exception(

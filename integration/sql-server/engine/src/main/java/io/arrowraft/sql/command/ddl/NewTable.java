@@ -6,12 +6,12 @@ import io.arrowraft.spark.planner.ddl.KeyConstraint;
 import io.arrowraft.spark.planner.options.TableProperty;
 import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.command.ddl.TableElement.Attributes;
-import io.arrowraft.sql.command.ddl.TableElement.ColumnSpec;
-import io.arrowraft.sql.command.ddl.TableElement.ConditionSpec;
-import io.arrowraft.sql.command.ddl.TableElement.ForeignKeySpec;
-import io.arrowraft.sql.command.ddl.TableElement.IndexSpec;
-import io.arrowraft.sql.command.ddl.TableElement.PrimaryKeySpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.Attributes;
+import io.arrowraft.sql.command.ddl.ElementSpec.ColumnSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.ConditionSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.ForeignKeySpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.IndexSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.PrimaryKeySpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.optimize.QueryPlan;
@@ -32,14 +32,14 @@ import org.apache.spark.sql.types.StructField;
  * The body of MySQL's {@code CREATE TABLE}. The connector translates the columns and the primary
  * key, and the other elements are added as {@code ALTER TABLE} would add them.
  */
-record NewTable(List<TableElement> elements, TableOptions options) {
+record NewTable(List<ElementSpec> elements, DeclaredOptions options) {
   /**
    * Returns a definition that also has those columns of a query that the statement does not
    * declare. A column that the query returns unchanged keeps its {@code NOT NULL}, default and
    * comment.
    */
   TableDefinition definition(TableName name, QueryPlan query, SchemaExecutor schemas) {
-    List<TableElement> all = new ArrayList<>(elements);
+    List<ElementSpec> all = new ArrayList<>(elements);
     List<String> declared = all(ColumnSpec.class).stream().map(ColumnSpec::name).toList();
     List<StructField> fields = CreateAsSelect.fieldsOf(query, List.of());
     Map<String, ResultColumn.Source> sources = new TreeMap<>();
@@ -71,7 +71,7 @@ record NewTable(List<TableElement> elements, TableOptions options) {
   TableDefinition definition(TableName name, SchemaExecutor schemas) {
     String inherited =
         options.collation().orElseGet(() -> schemas.catalog().collationOf(name.namespace()));
-    List<TableElement> typed =
+    List<ElementSpec> typed =
         elements.stream()
             .map(each -> each instanceof ColumnSpec column ? column.inheriting(inherited) : each)
             .toList();
@@ -79,10 +79,9 @@ record NewTable(List<TableElement> elements, TableOptions options) {
   }
 
   private TableDefinition definition(TableName name, String inherited, SchemaExecutor schemas) {
-    Map<String, String> properties = new TreeMap<>();
+
     // An AUTO_INCREMENT column does not become the primary key unless it is declared as such.
-    properties.put(TableProperty.PRIMARY_KEY.key(), "");
-    properties.putAll(options.properties());
+    Map<String, String> properties = options.appliedTo(Map.of(TableProperty.PRIMARY_KEY.key(), ""));
     if (!inherited.equals(MySqlCollations.BINARY)) {
       properties.put(MySqlCollations.PROPERTY, inherited);
     }
@@ -154,7 +153,7 @@ record NewTable(List<TableElement> elements, TableOptions options) {
         : Column.create(column.name(), column.type(), given.nullable(), comment, null);
   }
 
-  private <T extends TableElement> List<T> all(Class<T> kind) {
+  private <T extends ElementSpec> List<T> all(Class<T> kind) {
     return elements.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 

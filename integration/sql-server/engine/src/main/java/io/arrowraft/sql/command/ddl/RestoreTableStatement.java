@@ -9,6 +9,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.BoundStatement;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.tree.ddl.CreateMode;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;

@@ -24,6 +24,8 @@ import io.arrowraft.sql.optimize.SessionQuery;
 import io.arrowraft.sql.optimize.SqlPlanner;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.tree.ddl.CreateMode;
+import io.arrowraft.sql.parser.tree.ddl.RenameTables;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.result.RowStream;
@@ -323,10 +325,10 @@ sealed class SchemaExecutor permits DetachedExecutor {
   }
 
   /** Renames tables and views in order. If one of them fails, the earlier ones are renamed back. */
-  void renameAll(List<Map.Entry<List<String>, List<String>>> renames) {
+  void renameAll(List<RenameTables.Step> renames) {
     Deque<Runnable> undo = new ArrayDeque<>();
     try {
-      renames.forEach(each -> undo.push(rename(each.getKey(), each.getValue())));
+      renames.forEach(each -> undo.push(rename(each.from().parts(), each.to().parts())));
     } catch (RuntimeException failure) {
       try {
         undo.forEach(Runnable::run);

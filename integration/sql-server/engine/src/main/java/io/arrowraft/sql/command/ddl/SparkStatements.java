@@ -14,9 +14,13 @@ import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.limit.LimitedParser;
 import io.arrowraft.sql.expression.mysql.DialectRules;
+import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.ddl.CreateMode;
+import io.arrowraft.sql.parser.tree.ddl.DdlStatement;
+import io.arrowraft.sql.parser.tree.ddl.DropDatabase;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -49,7 +53,6 @@ import org.apache.spark.sql.catalyst.plans.logical.ColumnDefinition;
 import org.apache.spark.sql.catalyst.plans.logical.CommentOnTable;
 import org.apache.spark.sql.catalyst.plans.logical.CreateIndex;
 import org.apache.spark.sql.catalyst.plans.logical.CreateTable;
-import org.apache.spark.sql.catalyst.plans.logical.DropPartitions;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.RenameTable;
 import org.apache.spark.sql.catalyst.plans.logical.ReplaceTable;
@@ -88,6 +91,32 @@ final class SparkStatements {
   }
 
   static SchemaStatement parse(SqlText text) {
+    if (definesTable(text)) {
+      return parseTable(text);
+    }
+    DdlStatement shared = (DdlStatement) MySqlParser.parse(text);
+    if (shared instanceof DropDatabase drop
+        && !text.keyword(text.tokens().size() - 1).equals("CASCADE")) {
+      shared = new DropDatabase(drop.name(), drop.ifExists(), DropDatabase.Behavior.RESTRICT);
+    }
+    return MySqlStatements.of(shared);
+  }
+
+  /** The other statements have the same syntax in both dialects. */
+  private static boolean definesTable(SqlText text) {
+    TokenCursor in = new TokenCursor(text);
+    boolean defines = !in.acceptAny("CREATE", "REPLACE", "ALTER").isEmpty();
+    in.accept("OR", "REPLACE");
+    in.acceptAny("EXTERNAL", "TEMPORARY");
+    if (!defines || in.acceptAny("TABLE", "INDEX").isEmpty()) {
+      return false;
+    }
+    in.accept("IF", "NOT", "EXISTS");
+    in.qualifiedName();
+    return !in.at("LIKE") && !in.at("DROP", "PARTITION");
+  }
+
+  private static SchemaStatement parseTable(SqlText text) {
     boolean creates = text.keyword(0).equals("CREATE") || text.keyword(0).equals("REPLACE");
     int query = creates ? CreateAsSelect.startOfQuery(text) : -1;
     SqlText head = query < 0 ? text : text.range(0, query);
@@ -162,12 +191,7 @@ final class SparkStatements {
                   name,
                   to.size() == 1 ? List.of(schemas.resolve(name).namespace(), to.get(0)) : to));
     }
-    if (parsed instanceof DropPartitions) {
-      TokenCursor tokens = text.cursor();
-      tokens.expect("ALTER", "TABLE");
-      tokens.qualifiedName();
-      return MaintenanceStatements.deletePartitions("ALTER TABLE", name, tokens.rest());
-    }
+
     if (parsed instanceof CommentOnTable comment) {
       TableChange change = TableChange.setProperty(TableSchema.COMMENT, comment.comment());
       return SchemaStatement.of(schemas -> schemas.alter(name, table -> table.apply(change)));
@@ -277,7 +301,7 @@ final class SparkStatements {
       }
       new MySqlAlteration(changes, schemas)
           .add(
-              new TableElement.IndexSpec(
+              new ElementSpec.IndexSpec(
                   Optional.of(index.indexName()),
                   IndexedTable.isUnique(index.indexName(), options),
                   columns));

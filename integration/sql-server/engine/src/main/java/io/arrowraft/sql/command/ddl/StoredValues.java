@@ -1,7 +1,7 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.command.ddl.TableElement.ColumnSpec;
+import io.arrowraft.sql.command.ddl.ElementSpec.ColumnSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.assign.Adjustments;
@@ -34,7 +34,7 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
 
   /** Gives a column the default or the generation expression that its definition has. */
   Column complete(Column column, ColumnSpec definition) {
-    TableElement.Attributes given = definition.attributes();
+    ElementSpec.Attributes given = definition.attributes();
     if (given.defaultValue().isPresent()
         && (given.autoIncrement() || given.generatedAs().isPresent())) {
       throw invalidDefault(column.name(), null);

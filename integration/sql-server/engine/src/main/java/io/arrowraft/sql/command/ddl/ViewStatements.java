@@ -6,119 +6,55 @@ import io.arrowraft.spark.planner.ddl.ViewConditions;
 import io.arrowraft.sql.catalog.metadata.ViewText;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.TokenCursor;
-import io.arrowraft.sql.result.ResultColumn;
+import io.arrowraft.sql.parser.tree.QualifiedName;
+import io.arrowraft.sql.parser.tree.ddl.CreateMode;
+import io.arrowraft.sql.parser.tree.ddl.DdlKeywords;
+import io.arrowraft.sql.parser.tree.ddl.DropViews;
+import io.arrowraft.sql.parser.tree.ddl.RenameView;
+import io.arrowraft.sql.parser.tree.ddl.ViewClauses;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.table.TableName;
-import io.arrowraft.table.TableSchema;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 
-/** Parses the statements about views, with the clauses of both syntaxes. */
+/**
+ * Runs the statements about views. An instance has the clauses of one {@code CREATE} or {@code
+ * ALTER}.
+ */
 final class ViewStatements {
   private static final String DEFAULT_SCHEMA_MODE = "COMPENSATION";
 
-  private final SqlText text;
-  private final TokenCursor tokens;
-  private final List<String> columnNames = new ArrayList<>();
-  private final List<Optional<String>> columnComments = new ArrayList<>();
-  private final Map<String, Optional<String>> properties = new TreeMap<>();
-  private Optional<String> schemaMode = Optional.empty();
-  private boolean asDefiner;
-  private boolean inSparkDialect;
+  private final ViewClauses clauses;
+  private final DeclaredOptions options;
+  private final Optional<String> schemaMode;
 
-  /** The cursor is located after {@code CREATE [OR REPLACE]} or {@code ALTER}. */
-  ViewStatements(SqlText text, TokenCursor tokens) {
-    this.text = text;
-    this.tokens = tokens;
+  ViewStatements(ViewClauses clauses, DeclaredOptions options) {
+    options.requireSupportedProperties();
+    this.clauses = clauses;
+    this.options = options;
+    this.schemaMode = clauses.schemaMode().map(DdlKeywords::of);
   }
 
-  static boolean startsAt(TokenCursor tokens) {
-    return Set.of("VIEW", "ALGORITHM", "DEFINER", "SQL").contains(tokens.peek().keyword());
+  static void rename(SchemaExecutor schemas, RenameView statement) {
+    TableName view = schemas.resolve(statement.name().parts(), Privilege.ALTER);
+    existing(schemas, view);
+    QualifiedName newName = statement.newName();
+    schemas.rename(
+        statement.name().parts(),
+        newName.qualifier().isEmpty()
+            ? List.of(view.namespace(), newName.last())
+            : newName.parts());
   }
 
-  SchemaStatement parse() {
-    // The algorithm is only a hint, and the definer matters only for SQL SECURITY DEFINER.
-    tokens.until("SQL", "VIEW", "TRIGGER", "PROCEDURE", "FUNCTION", "EVENT");
-    asDefiner =
-        tokens.accept("SQL", "SECURITY")
-            && tokens.expectAny("DEFINER", "INVOKER").equals("DEFINER");
-    if (!tokens.accept("VIEW")) {
-      throw DdlCommands.unsupported("CREATE " + tokens.next().keyword());
-    }
-    boolean alters = text.keyword(0).equals("ALTER");
-    boolean orReplace = text.keyword(1).equals("OR");
-    boolean ifNotExists = !alters && !orReplace && tokens.accept("IF", "NOT", "EXISTS");
-    List<String> name = tokens.qualifiedName();
-    if (alters && tokens.accept("RENAME", "TO")) {
-      List<String> to = tokens.qualifiedName();
-      tokens.expectEnd();
-      return SchemaStatement.of(
-          schemas -> {
-            TableName from = schemas.resolve(name, Privilege.ALTER);
-            existing(schemas, from);
-            schemas.rename(name, to.size() == 1 ? List.of(from.namespace(), to.get(0)) : to);
-          });
-    }
-    clauses();
-    Optional<SqlText> query = alters && tokens.atEnd() ? Optional.empty() : Optional.of(query());
-    CreateMode mode = orReplace ? CreateMode.CREATE_OR_REPLACE : CreateMode.creating(ifNotExists);
-    return SchemaStatement.of(
-        alters
-            ? schemas -> alter(schemas, name, query)
-            : schemas -> create(schemas, name, mode, query.orElseThrow()));
-  }
-
-  private void clauses() {
-    if (tokens.accept("(")) {
-      do {
-        columnNames.add(tokens.identifier());
-        columnComments.add(
-            tokens.accept("COMMENT") ? Optional.of(tokens.string()) : Optional.empty());
-      } while (tokens.accept(","));
-      tokens.expect(")");
-    }
-    while (!tokens.atEnd() && !tokens.at("AS")) {
-      if (tokens.accept("COMMENT")) {
-        properties.put(TableSchema.COMMENT, Optional.of(tokens.string()));
-      } else if (tokens.accept("LANGUAGE", "SPARK")) {
-        inSparkDialect = true;
-      } else if (tokens.accept("WITH", "SCHEMA")) {
-        schemaMode =
-            Optional.of(
-                tokens.accept("TYPE", "EVOLUTION")
-                    ? "TYPE EVOLUTION"
-                    : tokens.expectAny("BINDING", DEFAULT_SCHEMA_MODE, "EVOLUTION"));
-      } else {
-        boolean unset = tokens.acceptAny("SET", "UNSET").equals("UNSET");
-        tokens.expect("TBLPROPERTIES");
-        tokens.accept("IF", "EXISTS");
-        properties.putAll(NamespaceStatements.properties(tokens, unset));
-      }
-    }
-  }
-
-  private SqlText query() {
-    tokens.expect("AS");
-    int end = text.tokens().size();
-    // WITH CHECK OPTION restricts writes, which no view accepts.
-    if (text.token(end - 2).is("CHECK") && text.token(end - 1).is("OPTION")) {
-      end -= text.token(end - 3).is("WITH") ? 3 : 4;
-    }
-    return text.range(tokens.position(), end).in(inSparkDialect ? Dialect.SPARK : text.dialect());
-  }
-
-  private void create(SchemaExecutor schemas, List<String> parts, CreateMode mode, SqlText query) {
+  void create(SchemaExecutor schemas, List<String> parts, CreateMode mode, SqlText query) {
     schemas
         .newName(parts, mode)
         .ifPresent(
@@ -138,7 +74,7 @@ final class ViewStatements {
             });
   }
 
-  private void alter(SchemaExecutor schemas, List<String> parts, Optional<SqlText> query) {
+  void alter(SchemaExecutor schemas, List<String> parts, Optional<SqlText> query) {
     TableName name = schemas.resolve(parts, Privilege.ALTER);
     ViewDefinition old = existing(schemas, name);
     ViewDefinition view =
@@ -154,7 +90,7 @@ final class ViewStatements {
                         old.catalog(),
                         old.namespace(),
                         old.settings(),
-                        edited(old.properties())));
+                        options.appliedTo(old.properties())));
     if (!schemas.change(schemas.tables().views().replace(name, view))) {
       throw SqlError.UNKNOWN_TABLE.exception("View '%s' was dropped by another session.", name);
     }
@@ -167,21 +103,13 @@ final class ViewStatements {
       Map<String, String> oldProperties,
       Optional<String> oldMode) {
     ViewQuery translated = ViewQuery.of(schemas, name, query);
-    List<ResultColumn> columns = translated.plan().columns();
-    if (!columnNames.isEmpty() && columnNames.size() != columns.size()) {
-      throw SqlError.COLUMN_LIST_MISMATCH.exception(
-          "View %s lists %d columns, but its query returns %d.",
-          name, columnNames.size(), columns.size());
-    }
+
     if (translated.plan().tables().stream().anyMatch(table -> table.tableName().isTemporary())) {
       throw SqlError.VIEW_OF_TEMPORARY_TABLE.exception(
           "View %s refers to a temporary table.", name);
     }
-    List<StructField> fields = CreateAsSelect.fieldsOf(translated.plan(), columnNames);
-    for (int i = 0; i < columnComments.size(); i++) {
-      fields.set(i, columnComments.get(i).map(fields.get(i)::withComment).orElse(fields.get(i)));
-    }
-    if (asDefiner) {
+    List<StructField> fields = fields(name, translated.plan());
+    if (clauses.security().equals(Optional.of(ViewClauses.Security.DEFINER))) {
       schemas.warn(
           "SQL SECURITY DEFINER is ignored: a view uses the privileges of the user who reads it.");
     }
@@ -199,14 +127,24 @@ final class ViewStatements {
         Optional.empty(),
         schemas.context().session().database().stream().toList(),
         settings,
-        edited(oldProperties));
+        options.appliedTo(oldProperties));
   }
 
-  private Map<String, String> edited(Map<String, String> old) {
-    Map<String, String> result = new TreeMap<>(old);
-    properties.forEach(
-        (name, value) -> result.compute(name, (key, previous) -> value.orElse(null)));
-    return result;
+  /** Returns the columns of the query, with the names and comments of {@code VIEW v (a, b)}. */
+  private List<StructField> fields(TableName view, QueryPlan query) {
+    List<ViewClauses.ViewColumn> listed = clauses.columns();
+    if (!listed.isEmpty() && listed.size() != query.columns().size()) {
+      throw SqlError.COLUMN_LIST_MISMATCH.exception(
+          "View %s lists %d columns, but its query returns %d.",
+          view, listed.size(), query.columns().size());
+    }
+    List<StructField> fields =
+        CreateAsSelect.fieldsOf(query, listed.stream().map(ViewClauses.ViewColumn::name).toList());
+    for (int i = 0; i < listed.size(); i++) {
+      StructField field = fields.get(i);
+      fields.set(i, listed.get(i).comment().map(field::withComment).orElse(field));
+    }
+    return fields;
   }
 
   private static ViewDefinition existing(SchemaExecutor schemas, TableName name) {
@@ -224,13 +162,17 @@ final class ViewStatements {
   }
 
   /** Drops views. If one of them cannot be dropped, none is. */
-  static void drop(SchemaExecutor schemas, List<List<String>> names, boolean ifExists) {
+  static void drop(SchemaExecutor schemas, DropViews statement) {
     List<TableName> views =
-        names.stream().map(parts -> schemas.resolve(parts, Privilege.DROP)).toList();
+        statement.names().stream()
+            .map(name -> schemas.resolve(name.parts(), Privilege.DROP))
+            .toList();
     views.stream()
         .filter(name -> schemas.catalog().view(name).isEmpty())
         .forEach(
-            name -> schemas.report(notAView(schemas, name, SqlError.CANNOT_DROP_TABLE), ifExists));
+            name ->
+                schemas.report(
+                    notAView(schemas, name, SqlError.CANNOT_DROP_TABLE), statement.ifExists()));
     views.forEach(name -> schemas.change(schemas.tables().views().drop(name)));
   }
 }

@@ -9,7 +9,7 @@
  *   <li>{@link io.arrowraft.sql.command.ddl.DdlCommands} chooses the parser by the session's
  *       dialect. The statements that are nearly the same in both have one parser, such as {@code
  *       ViewStatements}.
- *   <li>{@code MySqlStatements} parses MySQL's syntax to {@code TableElement}s. {@code NewTable},
+ *   <li>{@code MySqlStatements} parses MySQL's syntax to {@code ElementSpec}s. {@code NewTable},
  *       {@code MySqlAlteration} and {@code ColumnAlteration} translate them, and {@code
  *       StoredValues} their expressions.
  *   <li>{@code SparkStatements} uses Catalyst's parser and analyzer.

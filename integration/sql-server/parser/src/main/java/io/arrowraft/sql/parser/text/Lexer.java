@@ -27,6 +27,9 @@ final class Lexer {
   private static final Pattern SPARK_CODE_POINT =
       Pattern.compile("(u|U0010|U000\\p{XDigit})\\p{XDigit}{4}|[01][0-7]{2}");
 
+  private static final Set<String> STORED_PROGRAMS =
+      Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
+
   private static final String[] SHORT_SYMBOLS = new String[0x80];
 
   static {
@@ -47,6 +50,9 @@ final class Lexer {
   /** Whether the next comment terminator closes a versioned comment or a hint. */
   private boolean inOpenComment;
 
+  /** Whether the script is known to be one statement. */
+  private boolean single;
+
   private int statementStart;
   private int placeholders;
   private int tokenCount;
@@ -56,6 +62,13 @@ final class Lexer {
     this.script = script;
     this.dialect = dialect;
     this.mysql = dialect == Dialect.MYSQL;
+  }
+
+  /** Returns a lexer for which the body of a stored program extends to the end of the text. */
+  static Lexer ofOneStatement(String source, Dialect dialect) {
+    Lexer lexer = new Lexer(source, dialect);
+    lexer.single = true;
+    return lexer;
   }
 
   boolean hasNext() {
@@ -97,12 +110,31 @@ final class Lexer {
         token();
       }
     }
+    if (single && mysql && hasNext() && definesStoredProgram()) {
+      // The semicolon is part of the body, whose tokens no parser needs.
+      position = script.length();
+      inOpenComment = false;
+    }
     if (inOpenComment) {
       throw error(statementStart, "a comment is not closed");
     }
     String source = script.substring(statementStart, position).stripTrailing();
     position++;
     return new SqlText(source, dialect, options, tokens, placeholders);
+  }
+
+  /** Returns whether the tokens so far start as {@code CREATE DEFINER = ann PROCEDURE} does. */
+  private boolean definesStoredProgram() {
+    if (!SqlText.at(tokens, 0).is("CREATE") && !SqlText.at(tokens, 0).is("ALTER")) {
+      return false;
+    }
+    int object = SqlText.at(tokens, 1).is("OR") ? 3 : 1;
+    if (SqlText.at(tokens, object).is("DEFINER")) {
+      return tokens.stream()
+          .takeWhile(token -> !token.is("VIEW"))
+          .anyMatch(token -> STORED_PROGRAMS.contains(token.keyword()));
+    }
+    return STORED_PROGRAMS.contains(SqlText.at(tokens, object).keyword());
   }
 
   private char peek(int ahead) {

@@ -86,7 +86,7 @@ public final class SqlText {
 
   /** Parses one statement with the options of a session. */
   public static SqlText parse(String source, Dialect dialect, Set<SyntaxOption> options) {
-    List<SqlText> statements = split(source, dialect, options);
+    List<SqlText> statements = split(Lexer.ofOneStatement(source, dialect), dialect, options);
     if (statements.size() > 1) {
       throw syntaxError(statements.get(1).source, 0, "only one statement is allowed here");
     }
@@ -102,12 +102,12 @@ public final class SqlText {
 
   /** Splits a script at its semicolons, and omits empty statements. */
   public static List<SqlText> split(String script, Dialect dialect) {
-    return split(script, dialect, Set.of());
+    return split(new Lexer(script, dialect), dialect, Set.of());
   }
 
-  private static List<SqlText> split(String script, Dialect dialect, Set<SyntaxOption> options) {
+  private static List<SqlText> split(Lexer lexer, Dialect dialect, Set<SyntaxOption> options) {
     List<SqlText> statements = new ArrayList<>(1);
-    for (Lexer lexer = new Lexer(script, dialect); lexer.hasNext(); ) {
+    while (lexer.hasNext()) {
       SqlText statement = lexer.next(dialect, options);
       if (!statement.tokens.isEmpty()) {
         statements.add(statement);

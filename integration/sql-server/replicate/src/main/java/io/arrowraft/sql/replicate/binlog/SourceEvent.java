@@ -1,8 +1,10 @@
 package io.arrowraft.sql.replicate.binlog;
 
+import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.SyntaxOption;
+import io.arrowraft.sql.parser.tree.ddl.LoggedStatement;
 import io.arrowraft.sql.replicate.source.SourcePosition;
 import java.util.EnumSet;
 import java.util.Map;
@@ -64,11 +66,11 @@ public sealed interface SourceEvent {
     /** {@code STRICT_TRANS_TABLES} and {@code STRICT_ALL_TABLES}. */
     private static final long STRICT_BITS = 3L << 21;
 
-    /** Splits the statement into tokens, by the rules of its session. */
-    public SqlText parse() {
+    /** Parses the statement by the rules of its session. */
+    public LoggedStatement parse() {
       Set<SyntaxOption> options = EnumSet.allOf(SyntaxOption.class);
       options.removeIf(option -> (modes >> SYNTAX_BITS.get(option) & 1) == 0);
-      return SqlText.parse(sql, Dialect.MYSQL, options);
+      return MySqlParser.parseLogged(SqlText.parse(sql, Dialect.MYSQL, options));
     }
 
     /**

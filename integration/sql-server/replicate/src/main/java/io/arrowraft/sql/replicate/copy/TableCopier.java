@@ -6,8 +6,8 @@ import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.replicate.schema.SourceSchemas;
 import io.arrowraft.sql.replicate.schema.SourceTable;
 import io.arrowraft.sql.replicate.schema.SourceValues;
@@ -143,7 +143,7 @@ record TableCopier(
     if (parts < 2 || first.isEmpty()) {
       return List.of("TRUE");
     }
-    String column = Token.quoteName(first.get().name());
+    String column = SqlQuoting.identifier(first.get().name());
     List<String> ends =
         snapshot.read(
             server ->

@@ -1,15 +1,19 @@
 package io.arrowraft.sql.replicate.schema;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.parser.text.Dialect;
-import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.tree.ddl.AlterAction;
+import io.arrowraft.sql.parser.tree.ddl.AlterTable;
+import io.arrowraft.sql.parser.tree.ddl.CheckDeclaration;
+import io.arrowraft.sql.parser.tree.ddl.ColumnDeclaration;
+import io.arrowraft.sql.parser.tree.ddl.DdlClause;
+import io.arrowraft.sql.parser.tree.ddl.DefaultClause;
+import io.arrowraft.sql.parser.tree.ddl.ForeignKeyDeclaration;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.TableConstraint;
 import java.util.List;
-import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -18,7 +22,7 @@ import java.util.stream.Stream;
  *
  * @param strict whether the source would have rejected values that do not fit
  */
-record Alteration(SourceTable before, Clause statement, boolean strict) {
+record Alteration(SourceTable before, AlterTable statement, boolean strict) {
 
   /**
    * The server and the session decide how a fraction is rounded, and how an offset is converted.
@@ -28,18 +32,6 @@ record Alteration(SourceTable before, Clause statement, boolean strict) {
 
   private static final Pattern GENERATED_NAME = Pattern.compile("(?i).*_(ibfk|chk)_\\d+");
 
-  /** MariaDB's default collation for utf8mb4 is MySQL's for utf8mb3. */
-  SqlText withDefaultsOfMariaDb() {
-    StringJoiner sql = new StringJoiner(" ");
-    for (int i = 0; i < statement.tokens().size(); i++) {
-      boolean replaced =
-          statement.token(i).text().equalsIgnoreCase(Clause.UTF8)
-              && List.of("CHARSET", "SET", "=").contains(statement.token(i - 1).keyword());
-      sql.add(replaced ? "utf8mb3" : statement.sql(statement.token(i)));
-    }
-    return SqlText.parse(sql.toString(), Dialect.MYSQL, statement.text().options());
-  }
-
   /** Returns whether the existing rows get values that depend on the source's session or clock. */
   boolean hasUnknownValues(Column column) {
     boolean zoned = column.type().kind() == DataType.Kind.TIMESTAMP;
@@ -47,7 +39,8 @@ record Alteration(SourceTable before, Clause statement, boolean strict) {
     if (old == null) {
 
       return column.hasDefaultExpression()
-          || (column.originDefault().isPresent() && (zoned || !hasPlainDefault(column)));
+          || (column.originDefault().isPresent()
+              && (zoned || !defaults().allMatch(clause -> isPlain(clause, column))));
     }
     boolean redefined =
         !DeclaredType.of(old).equals(DeclaredType.of(column))
@@ -56,20 +49,26 @@ record Alteration(SourceTable before, Clause statement, boolean strict) {
     return redefined && (zoned || !strict || before.isInput(column.id()));
   }
 
-  private boolean hasPlainDefault(Column column) {
-    return IntStream.range(0, statement.tokens().size())
-        .noneMatch(
-            i -> {
-              Token token = statement.token(i);
-              return switch (token.kind()) {
-                case STRING -> FRACTION_OR_OFFSET.matcher(token.text()).matches();
-                // The source reads bytes in the column's character set.
-                case BINARY -> column.type().kind() == DataType.Kind.STRING;
-                default ->
-                    token.is("DEFAULT")
-                        && (statement.token(i + 1).is("(") || statement.token(i + 2).is("("));
-              };
-            });
+  private Stream<DefaultClause> defaults() {
+    return Stream.concat(
+        DdlClause.all(statement.declaredElements(), ColumnDeclaration.class).stream()
+            .flatMap(column -> column.attribute(DefaultClause.class).stream()),
+        DdlClause.all(statement.actions(), AlterAction.SetDefault.class).stream()
+            .flatMap(action -> action.value().stream()));
+  }
+
+  /**
+   * Returns whether a default has the same value everywhere, unlike {@code '01:02:03.9'} or {@code
+   * (1 / 3)}.
+   */
+  private static boolean isPlain(DefaultClause clause, Column column) {
+    return switch (clause.form()) {
+      case NULL -> true;
+      case LITERAL -> !FRACTION_OR_OFFSET.matcher(clause.value().sql()).matches();
+      // The source reads bytes in the column's character set.
+      case BYTES -> column.type().kind() != DataType.Kind.STRING;
+      case COMPUTED -> false;
+    };
   }
 
   /**
@@ -78,25 +77,53 @@ record Alteration(SourceTable before, Clause statement, boolean strict) {
    * @param rewrites whether the ids of the columns may have changed
    */
   void requireCertain(boolean rewrites) {
-    boolean oneCharacterSet =
-        Stream.concat(statement.characterSets().stream(), before.characterSets().values().stream())
-            .allMatch(before.characterSet()::equals);
-    long generatedNames =
-        before.schema().constraints().stream()
-            .filter(each -> GENERATED_NAME.matcher(each.name()).matches())
-            .count();
     if (before.hiddenColumns() || (rewrites && !before.hiddenInputs().isEmpty())) {
       throw new TableException("it has an index on a hash, or an expression that is omitted");
-    } else if (!oneCharacterSet
-        && (rewrites
-            || !statement.characterSets().isEmpty()
-            || statement.has("MODIFY", "CHANGE"))) {
+    } else if (mayChangeCharacterSet(rewrites)) {
       throw new TableException("the statement may change a character set");
-    } else if (generatedNames > 1
-        && statement.tokens().stream()
-            .anyMatch(token -> GENERATED_NAME.matcher(token.text()).matches())) {
-      // The source renames them with their table, and does not reuse their numbers.
+    } else if (usesAmbiguousName()) {
       throw new TableException("the generated name of a constraint is ambiguous");
     }
+  }
+
+  /** For example, {@code MODIFY v VARCHAR(9)} gives a latin1 column the table's character set. */
+  private boolean mayChangeCharacterSet(boolean rewrites) {
+    List<String> declared = DeclaredCharacterSets.of(statement);
+    boolean oneCharacterSet =
+        Stream.concat(declared.stream(), before.characterSets().values().stream())
+            .allMatch(before.characterSet()::equals);
+    return !oneCharacterSet
+        && (rewrites
+            || !declared.isEmpty()
+            || DdlClause.contains(statement.actions(), AlterAction.ChangeColumn.class));
+  }
+
+  /** The source renames {@code t_ibfk_1} with its table, and does not reuse the number. */
+  private boolean usesAmbiguousName() {
+    Predicate<String> isGenerated = GENERATED_NAME.asMatchPredicate();
+    return before.schema().constraints().stream()
+                .map(TableConstraint::name)
+                .filter(isGenerated)
+                .count()
+            > 1
+        && statement.actions().stream().flatMap(Alteration::constraintNames).anyMatch(isGenerated);
+  }
+
+  /**
+   * Returns the names of the constraints that a clause declares or refers to, or of their indexes.
+   */
+  private static Stream<String> constraintNames(DdlClause clause) {
+    if (clause instanceof AlterAction.DropConstraint drop) {
+      return Stream.of(drop.name());
+    } else if (clause instanceof AlterAction.DropKey drop) {
+      return Stream.of(drop.name());
+    } else if (clause instanceof AlterAction.EnforceCheck check) {
+      return Stream.of(check.name());
+    } else if (clause instanceof AlterAction.AddElements add) {
+      return add.elements().stream().flatMap(Alteration::constraintNames);
+    } else if (clause instanceof ForeignKeyDeclaration key) {
+      return key.name().stream();
+    }
+    return clause instanceof CheckDeclaration check ? check.name().stream() : Stream.empty();
   }
 }

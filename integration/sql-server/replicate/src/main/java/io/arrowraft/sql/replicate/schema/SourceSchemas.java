@@ -4,14 +4,20 @@ import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.sql.SqlEngine;
 import io.arrowraft.sql.SqlSession;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.command.account.SqlAccounts;
 import io.arrowraft.sql.command.ddl.DdlEffect;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.text.Dialect;
-import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.tree.ddl.AlterTable;
+import io.arrowraft.sql.parser.tree.ddl.ColumnDeclaration;
+import io.arrowraft.sql.parser.tree.ddl.ColumnType;
+import io.arrowraft.sql.parser.tree.ddl.CreateTable;
+import io.arrowraft.sql.parser.tree.ddl.DdlClause;
+import io.arrowraft.sql.parser.tree.ddl.DdlStatement;
+import io.arrowraft.sql.parser.tree.ddl.ForeignKeyDeclaration;
+import io.arrowraft.sql.parser.tree.ddl.TableElement;
 import io.arrowraft.sql.replicate.source.SourceAddress;
 import io.arrowraft.sql.replicate.source.SourceException;
 import io.arrowraft.sql.replicate.source.SourceServer;
@@ -31,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,6 +55,12 @@ public final class SourceSchemas implements AutoCloseable {
   private final boolean mariaDb;
   private final Consumer<String> notes;
   private final Map<String, Function<byte[], String>> decoders = new HashMap<>();
+
+  /** The treatment of the keys, defaults and checks that the SQL server does not support. */
+  private enum Unsupported {
+    OMIT,
+    REJECT
+  }
 
   /**
    * The effect of an alteration.
@@ -77,12 +88,10 @@ public final class SourceSchemas implements AutoCloseable {
    */
   public SourceTable describe(SourceServer server, String table, Set<String> widened) {
     try {
-      String definition = server.definition(table);
+      String sql = server.definition(table);
       return requireExactMembers(
           translating(
-              () ->
-                  create(
-                      table, SqlText.parse(definition), MySqlCollations.DEFAULT, widened, true)));
+              () -> create(table, SourceDefinition.shownAs(sql), widened, Unsupported.OMIT)));
     } catch (SourceException failure) {
       if (failure.isUnreadableTable() || failure.isChangedTable()) {
         throw new TableException("%s", failure.getMessage());
@@ -105,88 +114,42 @@ public final class SourceSchemas implements AutoCloseable {
   }
 
   /** Translates a {@code CREATE TABLE} of the binlog. */
-  public SourceTable create(String table, SqlText text, String databaseCollation) {
-    return translating(() -> create(table, unambiguous(text), databaseCollation, Set.of(), false));
+  public SourceTable create(String table, SourceDefinition definition) {
+    requireUnambiguous(definition.statement().elements());
+    return translating(() -> create(table, definition, Set.of(), Unsupported.REJECT));
   }
 
   private SourceTable create(
-      String table, SqlText text, String inherited, Set<String> widened, boolean lenient) {
-    Set<String> differences = new LinkedHashSet<>();
-    CreateTable create = new CreateTable(text, mariaDb, inherited, widened, differences);
+      String table, SourceDefinition source, Set<String> widened, Unsupported unsupported) {
     TableName name = new TableName(address.database(), table);
-    create.requireSupported(Token.quoteName(name.namespace()) + "." + Token.quoteName(table));
-    Set<String> omissions = new LinkedHashSet<>();
-    DdlEffect effect;
-    try {
-      effect =
-          effectOf(
-              create.statement(create.elements().stream().map(create::adapt).toList()),
-              name,
-              Optional.empty());
-    } catch (SqlException unsupported) {
-      if (!lenient) {
-        throw unsupported;
-      }
-      effect = supportedPart(create, name, omissions);
-      differences.addAll(omissions);
-    }
+    source.requireSupported(name);
+    Set<String> differences = new LinkedHashSet<>();
+    DefinitionAdapter adapter = new DefinitionAdapter(mariaDb, widened, differences::add);
+    CreateTable adapted = adapter.adapt(source);
+    SupportedPart supported =
+        switch (unsupported) {
+          case OMIT -> SupportedPart.of(adapted, part -> effectOf(part, name, Optional.empty()));
+          case REJECT -> new SupportedPart(effectOf(adapted, name, Optional.empty()), List.of());
+        };
+    TableSchema schema = supported.effect().schema();
     SourceTable result =
-        withCharacterSets(
-            effect.schema(),
-            create.characterSet(),
-            column -> create.characterSetOf(column.name()),
-            create.hasHiddenColumns(),
-            create.inputsOfOmittedExpressions(effect.schema()),
-            List.copyOf(omissions));
-    requireExactCascades(result, create.replacesCollation());
-    differences.addAll(effect.warnings());
+        new SourceTable(
+            schema,
+            source.characterSet(),
+            characterSets(schema, source::characterSetOf),
+            source.hasHiddenColumns(),
+            source.inputsOfOmittedExpressions(schema),
+            supported.omissions());
+    requireExactCascades(result, adapter.replacesCollation());
+    differences.addAll(supported.omissions());
+    differences.addAll(supported.effect().warnings());
     if (result.schema().primaryKeyColumns().isEmpty() && result.schema().indexes().isEmpty()) {
       differences.add(
           "It has no key, so updates and deletes scan it. To avoid this: ALTER TABLE %s ADD row_id BIGINT AUTO_INCREMENT PRIMARY KEY INVISIBLE;"
-              .formatted(Token.quoteName(table)));
+              .formatted(SqlQuoting.identifier(table)));
     }
     differences.forEach(note -> notes.accept("Table " + table + ": " + note));
     return result;
-  }
-
-  /** Starts with the types of the columns and the primary key, and adds one element at a time. */
-  private DdlEffect supportedPart(CreateTable create, TableName name, Set<String> omissions) {
-    List<Clause> elements = create.elements();
-    SortedMap<Integer, String> chosen = new TreeMap<>();
-    for (int i = 0; i < elements.size(); i++) {
-      Clause element = elements.get(i);
-      if (element.isColumn() || element.token(0).is("PRIMARY")) {
-        chosen.put(
-            i, create.adapt(element.before("DEFAULT", "GENERATED", "ON", "CHECK", "COMMENT")));
-      }
-    }
-    DdlEffect effect =
-        effectOf(create.statement(List.copyOf(chosen.values())), name, Optional.empty());
-    for (int i = 0; i < elements.size(); i++) {
-      Clause element = elements.get(i);
-      SortedMap<Integer, String> extended = new TreeMap<>(chosen);
-      extended.put(i, create.adapt(element));
-      try {
-        effect =
-            extended.equals(chosen)
-                ? effect
-                : effectOf(
-                    create.statement(List.copyOf(extended.values())), name, Optional.empty());
-        chosen = extended;
-      } catch (SqlException unsupported) {
-        if (element.has("FOREIGN") && element.has("CASCADE", "NULL")) {
-          throw unsupported;
-        }
-        omissions.add(
-            (element.isColumn()
-                    ? "Column %s has its values, but not its default, expression or check. %s"
-                    : "%s is omitted. %s")
-                .formatted(
-                    element.isColumn() ? element.token(0).text() : element,
-                    unsupported.getMessage()));
-      }
-    }
-    return effect;
   }
 
   /**
@@ -194,32 +157,34 @@ public final class SourceSchemas implements AutoCloseable {
    *
    * @param strict whether the source would have rejected values that do not fit
    */
-  public Altered alter(SourceTable before, SqlText text, boolean strict) {
-    return translating(
-        () -> {
-          Alteration statement =
-              new Alteration(before, new Clause(unambiguous(text), text.tokens()), strict);
-          DdlEffect effect =
-              effectOf(
-                  mariaDb ? statement.withDefaultsOfMariaDb() : text,
-                  before.schema().tableName(),
-                  Optional.of(before.schema()));
-          boolean rewrites =
-              effect.rewritesRows()
-                  || effect.schema().columns().stream().anyMatch(statement::hasUnknownValues);
-          statement.requireCertain(rewrites);
-          SourceTable after =
-              withCharacterSets(
-                  effect.schema(),
-                  before.characterSet(),
-                  column -> before.characterSets().getOrDefault(column.id(), before.characterSet()),
-                  false,
-                  before.hiddenInputs(),
-                  before.omissions());
-          // Only the source's whole definition shows whether a collation was replaced.
-          requireExactCascades(after, !before.cascades().containsAll(after.cascades()));
-          return new Altered(after, rewrites);
-        });
+  public Altered alter(SourceTable before, AlterTable statement, boolean strict) {
+    requireUnambiguous(statement.declaredElements());
+    return translating(() -> alter(new Alteration(before, statement, strict)));
+  }
+
+  private Altered alter(Alteration alteration) {
+    SourceTable before = alteration.before();
+    AlterTable statement =
+        mariaDb ? MariaDbDefaults.applyTo(alteration.statement()) : alteration.statement();
+    DdlEffect effect =
+        effectOf(statement, before.schema().tableName(), Optional.of(before.schema()));
+    boolean rewrites =
+        effect.rewritesRows()
+            || effect.schema().columns().stream().anyMatch(alteration::hasUnknownValues);
+    alteration.requireCertain(rewrites);
+    SourceTable after =
+        new SourceTable(
+            effect.schema(),
+            before.characterSet(),
+            characterSets(
+                effect.schema(),
+                column -> before.characterSets().getOrDefault(column.id(), before.characterSet())),
+            /* hiddenColumns= */ false,
+            before.hiddenInputs(),
+            before.omissions());
+    // Only the source's whole definition shows whether a collation was replaced.
+    requireExactCascades(after, !before.cascades().containsAll(after.cascades()));
+    return new Altered(after, rewrites);
   }
 
   /**
@@ -242,23 +207,21 @@ public final class SourceSchemas implements AutoCloseable {
   }
 
   /** Rejects the syntax whose meaning differs between the source and the SQL server. */
-  private SqlText unambiguous(SqlText text) {
-    Clause all = new Clause(text, text.tokens());
-    if (all.count("REFERENCES") > all.count("FOREIGN")) {
-      throw new TableException("the source may ignore a REFERENCES clause");
-    } else if (mariaDb && all.has("JSON")) {
-      throw new TableException("MariaDB stores JSON as a string");
+  private void requireUnambiguous(List<TableElement> elements) {
+    for (ColumnDeclaration column : DdlClause.all(elements, ColumnDeclaration.class)) {
+      if (column.attribute(ForeignKeyDeclaration.class).isPresent()) {
+        throw new TableException("the source may ignore a REFERENCES clause");
+      } else if (mariaDb && column.type().is(ColumnType.Name.JSON)) {
+        throw new TableException("MariaDB stores JSON as a string");
+      }
     }
-    return text;
   }
 
-  private SourceTable withCharacterSets(
-      TableSchema schema,
-      String inherited,
-      Function<Column, String> ofColumn,
-      boolean hiddenColumns,
-      Set<Long> hiddenInputs,
-      List<String> omissions) {
+  /**
+   * Returns the character sets of the string columns by id. Fails unless all columns can be
+   * decoded.
+   */
+  private Map<Long, String> characterSets(TableSchema schema, Function<Column, String> ofColumn) {
     Map<Long, String> sets = new TreeMap<>();
     for (Column column : schema.columns()) {
       if (DeclaredType.of(column).sparkType().isEmpty()) {
@@ -268,16 +231,16 @@ public final class SourceSchemas implements AutoCloseable {
         decoder(sets.get(column.id()));
       }
     }
-    return new SourceTable(schema, inherited, sets, hiddenColumns, hiddenInputs, omissions);
+    return sets;
   }
 
   private synchronized DdlEffect effectOf(
-      SqlText text, TableName name, Optional<TableSchema> before) {
+      DdlStatement statement, TableName name, Optional<TableSchema> before) {
     List<DdlEffect> result = new ArrayList<>();
     session.execute(
         "replicate",
         context -> {
-          result.add(engine.ddl().effectOf(text, name, before, context));
+          result.add(engine.ddl().effectOf(statement, name, before, context));
           return UpdateResult.NONE;
         });
     return result.get(0);
@@ -305,7 +268,7 @@ public final class SourceSchemas implements AutoCloseable {
         characterSet,
         name ->
             switch (name) {
-              case Clause.UTF8, "utf8mb3", "ascii", "binary" -> strict(StandardCharsets.UTF_8);
+              case "utf8mb4", "utf8mb3", "ascii", "binary" -> strict(StandardCharsets.UTF_8);
               case "ucs2", "utf16" -> strict(StandardCharsets.UTF_16BE);
               case "utf16le" -> strict(StandardCharsets.UTF_16LE);
               case "utf32" -> strict(Charset.forName("UTF-32BE"));

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.replicate.schema;
 
 import io.arrowraft.sql.binlog.json.BinaryJsonDecoder;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.replicate.binlog.RowImages;
 import io.arrowraft.sql.replicate.source.SourceServer;
 import io.arrowraft.table.Column;
@@ -44,7 +44,8 @@ public final class SourceValues {
               column,
               type,
               type.hasMembers() ? type.members() : List.of(),
-              decoders.apply(table.characterSets().getOrDefault(column.id(), Clause.UTF8))));
+              decoders.apply(
+                  table.characterSets().getOrDefault(column.id(), DeclaredCharacterSets.UTF8MB4))));
     }
   }
 
@@ -105,7 +106,7 @@ public final class SourceValues {
 
     /** Returns an expression whose text is exact, and which the driver does not interpret. */
     String selected() {
-      String name = Token.quoteName(column.name());
+      String name = SqlQuoting.identifier(column.name());
       return switch (kind()) {
         case FLOAT, DOUBLE -> name + " * 1e0";
         case STRING, BINARY -> name;

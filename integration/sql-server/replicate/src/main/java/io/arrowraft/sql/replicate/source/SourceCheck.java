@@ -1,6 +1,6 @@
 package io.arrowraft.sql.replicate.source;
 
-import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -68,7 +68,7 @@ public final class SourceCheck {
     if (server.databaseCollation().isEmpty()) {
       problems.add(
           "Database %1$s does not exist, or the user cannot read it. Run: GRANT SELECT ON %1$s.* TO %2$s;"
-              .formatted(Token.quoteName(server.address().database()), account));
+              .formatted(SqlQuoting.identifier(server.address().database()), account));
     }
     return missing.isEmpty();
   }

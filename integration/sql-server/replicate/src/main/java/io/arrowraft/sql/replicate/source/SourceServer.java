@@ -1,6 +1,6 @@
 package io.arrowraft.sql.replicate.source;
 
-import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.replicate.source.SourceAddress.SslMode;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -231,11 +231,11 @@ public final class SourceServer implements AutoCloseable {
   }
 
   public String qualified(String table) {
-    return Token.quoteName(address.database()) + "." + Token.quoteName(table);
+    return SqlQuoting.identifier(address.database()) + "." + SqlQuoting.identifier(table);
   }
 
   private static String literal(String text) {
-    return Token.of(Token.Kind.STRING, text).sql();
+    return SqlQuoting.string(text);
   }
 
   /** Closes the connection without waiting for a result. Any thread may call it. */

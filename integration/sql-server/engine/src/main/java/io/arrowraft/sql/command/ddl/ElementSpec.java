@@ -18,10 +18,10 @@ import java.util.Optional;
 import org.apache.spark.sql.types.DataType;
 
 /**
- * A part of a table definition in MySQL's syntax. An element without a name gets the name that
- * MySQL would generate.
+ * A supported part of a table definition, with its type and collation resolved. An element without
+ * a name gets the name that MySQL would generate.
  */
-sealed interface TableElement {
+sealed interface ElementSpec {
   /**
    * A column.
    *
@@ -29,7 +29,7 @@ sealed interface TableElement {
    */
   record ColumnSpec(
       String name, DataType type, Optional<DeclaredType> declared, Attributes attributes)
-      implements TableElement {
+      implements ElementSpec {
     DeclaredType declaredOrClosest() {
       return declared.orElseGet(() -> DeclaredType.closestTo(type));
     }
@@ -97,12 +97,12 @@ sealed interface TableElement {
       Optional<String> collation,
       Optional<String> comment) {}
 
-  record PrimaryKeySpec(List<String> columns) implements TableElement {}
+  record PrimaryKeySpec(List<String> columns) implements ElementSpec {}
 
   /** An index. {@code descending} lists the columns that are declared with {@code DESC}. */
   record IndexSpec(
       Optional<String> name, boolean unique, List<String> columns, List<String> descending)
-      implements TableElement {
+      implements ElementSpec {
     IndexSpec(Optional<String> name, boolean unique, List<String> columns) {
       this(name, unique, columns, List.of());
     }
@@ -110,10 +110,10 @@ sealed interface TableElement {
 
   /** A check that the statement declares. */
   record ConditionSpec(Optional<String> name, Expr condition, boolean enforced)
-      implements TableElement {}
+      implements ElementSpec {}
 
   /** The check of a type's range, in Spark SQL. */
-  record CheckSpec(String name, String condition) implements TableElement {}
+  record CheckSpec(String name, String condition) implements ElementSpec {}
 
   /**
    * A foreign key.
@@ -128,5 +128,5 @@ sealed interface TableElement {
       List<String> parent,
       List<String> parentColumns,
       TableConstraint.ReferentialActions actions)
-      implements TableElement {}
+      implements ElementSpec {}
 }
