@@ -2,6 +2,7 @@ package io.arrowraft.sql;
 
 import io.arrowraft.sql.StatementMeters.Kind;
 import io.arrowraft.sql.command.control.ExplainAnalyze;
+import io.arrowraft.sql.command.control.NamedStatements;
 import io.arrowraft.sql.command.control.SessionCommands;
 import io.arrowraft.sql.command.load.ClientFiles;
 import io.arrowraft.sql.command.load.LoadData;

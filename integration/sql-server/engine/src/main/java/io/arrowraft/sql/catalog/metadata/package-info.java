@@ -10,7 +10,7 @@
  *       TableKey} express a schema in MySQL's terms.
  *   <li>{@link io.arrowraft.sql.catalog.metadata.SystemTables} connects the declared system tables
  *       to their rows.
- *   <li>{@link io.arrowraft.sql.catalog.metadata.ShowCommands} turns a statement into a query on
+ *   <li>{@link io.arrowraft.sql.command.show.ShowCommands} turns a statement into a query on
  *       them ({@code Listing}), or formats one definition ({@code DefinitionReports}).
  * </ol>
  *

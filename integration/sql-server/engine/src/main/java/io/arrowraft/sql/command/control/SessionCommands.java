@@ -3,6 +3,7 @@ package io.arrowraft.sql.command.control;
 import io.arrowraft.catalog.name.CatalogNames;
 import io.arrowraft.catalog.name.Namespaces;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
+import io.arrowraft.sql.command.show.ConditionListings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.value.SqlValue;

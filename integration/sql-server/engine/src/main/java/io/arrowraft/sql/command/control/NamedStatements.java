@@ -1,4 +1,4 @@
-package io.arrowraft.sql;
+package io.arrowraft.sql.command.control;
 
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.catalog.metadata;
+package io.arrowraft.sql.command.show;
 
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
@@ -6,6 +6,17 @@ import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.TableProperties;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.sql.catalog.metadata.CatalogReader;
+import io.arrowraft.sql.catalog.metadata.ColumnDescription;
+import io.arrowraft.sql.catalog.metadata.InformationSchema;
+import io.arrowraft.sql.catalog.metadata.MySqlCreateTable;
+import io.arrowraft.sql.catalog.metadata.PortableTable;
+import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
+import io.arrowraft.sql.catalog.metadata.SystemRelation;
+import io.arrowraft.sql.catalog.metadata.SystemTables;
+import io.arrowraft.sql.catalog.metadata.TextResults;
+import io.arrowraft.sql.catalog.metadata.ViewText;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;

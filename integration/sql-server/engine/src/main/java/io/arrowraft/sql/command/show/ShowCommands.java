@@ -1,5 +1,8 @@
-package io.arrowraft.sql.catalog.metadata;
+package io.arrowraft.sql.command.show;
 
+import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
+import io.arrowraft.sql.catalog.metadata.SystemRelation;
+import io.arrowraft.sql.catalog.metadata.SystemTables;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.command.control;
+package io.arrowraft.sql.command.show;
 
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.result.QueryResult;

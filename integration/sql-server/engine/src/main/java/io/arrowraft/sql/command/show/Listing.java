@@ -1,5 +1,8 @@
-package io.arrowraft.sql.catalog.metadata;
+package io.arrowraft.sql.command.show;
 
+import io.arrowraft.sql.catalog.metadata.InformationSchema;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
+import io.arrowraft.sql.catalog.metadata.SystemTables;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.SyntaxOption;
