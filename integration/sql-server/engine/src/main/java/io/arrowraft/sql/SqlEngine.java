@@ -9,30 +9,25 @@ import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.spark.planner.cluster.connection.SharedClients;
 import io.arrowraft.spark.planner.options.ClusterLocation;
 import io.arrowraft.sql.bind.MySqlPlanner;
+import io.arrowraft.sql.command.CommandServices;
 import io.arrowraft.sql.command.account.SqlAccounts;
 import io.arrowraft.sql.command.control.PlannedStatements;
 import io.arrowraft.sql.command.ddl.DdlCommands;
-import io.arrowraft.sql.command.show.ShowCommands;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.execute.local.LocalExecutor;
 import io.arrowraft.sql.execute.route.QueryRouter;
 import io.arrowraft.sql.execute.write.WriteExecutor;
-import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.SqlPlanner;
 import io.arrowraft.sql.optimize.dml.SparkPlanner;
 import io.arrowraft.sql.parser.text.Dialect;
-import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.SessionRegistry;
-import io.arrowraft.sql.session.SqlCommand;
 import io.arrowraft.sql.session.SqlUser;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** The SQL engine of one server, without a protocol. Thread-safe. */
@@ -182,9 +177,8 @@ public final class SqlEngine implements AutoCloseable {
     return meters;
   }
 
-  /** Returns the command for a statement about schemas, or empty if it is of another kind. */
-  Optional<SqlCommand> schemaCommand(SqlText text, List<SqlValue> arguments) {
-    return new ShowCommands(planned::execute, arguments).parse(text).or(() -> ddl.parse(text));
+  CommandServices commandServices() {
+    return new CommandServices(planned, ddl, accounts, sessions);
   }
 
   /** Kills all sessions and stops the engine's threads. */

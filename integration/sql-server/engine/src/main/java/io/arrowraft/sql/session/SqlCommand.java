@@ -1,12 +1,22 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.sql.result.StatementResult;
+import io.arrowraft.sql.result.UpdateResult;
+import java.util.function.Consumer;
 
-/** A parsed statement that does not go through the planner, such as DDL or {@code SHOW}. */
+/** The executable form of a statement that has no plan, such as DDL or {@code SHOW}. */
 @FunctionalInterface
 public interface SqlCommand {
   /** Checks the user's privileges and runs the command. */
   StatementResult execute(StatementContext context);
+
+  /** Returns a command that has an effect but no result. */
+  static SqlCommand withoutResult(Consumer<StatementContext> action) {
+    return context -> {
+      action.accept(context);
+      return UpdateResult.NONE;
+    };
+  }
 
   /** Returns whether the session commits its open transaction first, as MySQL does for DDL. */
   default boolean commitsTransaction() {

@@ -12,6 +12,7 @@ import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
 import io.arrowraft.sql.parser.text.SqlScript;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.StatementTraits;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.UpdateResult;
@@ -102,7 +103,7 @@ final class ConnectionCommands implements AutoCloseable {
   }
 
   private void afterStatement(SqlText text) {
-    if (text.keyword(0).equals("SET") || text.keyword(0).equals("EXECUTE")) {
+    if (StatementTraits.maySetSystemVariables(text)) {
       readVariables();
     }
   }

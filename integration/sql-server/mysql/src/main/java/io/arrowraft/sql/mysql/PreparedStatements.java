@@ -111,7 +111,7 @@ final class PreparedStatements implements AutoCloseable {
   }
 
   private static long size(SqlText text) {
-    return 2L * text.source().length() + (long) TOKEN_BYTES * text.tokens().size();
+    return 2L * text.source().length() + (long) TOKEN_BYTES * text.tokenCount();
   }
 
   private void describe(List<ResultColumn> columns) throws IOException {

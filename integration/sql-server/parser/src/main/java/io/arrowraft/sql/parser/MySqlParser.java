@@ -4,6 +4,8 @@ import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.parser.tree.Statement;
 import io.arrowraft.sql.parser.tree.ddl.LoggedStatement;
+import io.arrowraft.sql.parser.tree.command.CommandStatement;
+import java.util.Optional;
 
 /** Parses the statements of MySQL's dialect. It is the only entry point of this package. */
 public final class MySqlParser {
@@ -15,6 +17,9 @@ public final class MySqlParser {
    * @throws io.arrowraft.sql.error.SqlException if the statement has a syntax error
    */
   public static Statement parse(SqlText text) {
+    if (CommandParser.recognizes(text)) {
+      return CommandParser.parse(text);
+    }
     return isDdl(text) ? DdlParser.parse(text) : StatementParser.parse(text, text.tokens());
   }
 
@@ -29,5 +34,22 @@ public final class MySqlParser {
    */
   public static LoggedStatement parseLogged(SqlText text) {
     return LoggedStatementParser.parse(text);
+  }
+
+  /**
+   * Returns the syntax tree of a command, or empty for any other statement. In Spark's dialect,
+   * only the server commands are recognized, such as {@code COMMIT} and {@code GRANT}.
+   *
+   * @throws io.arrowraft.sql.error.SqlException if the command has a syntax error, or if another
+   *     statement has a password, which Spark's errors and the process list would reveal
+   */
+  public static Optional<CommandStatement> parseCommand(SqlText text) {
+    if (CommandParser.recognizes(text)) {
+      return Optional.of(CommandParser.parse(text));
+    }
+    if (AccountParser.hasPasswordClause(text)) {
+      throw new TokenCursor(text).error("IDENTIFIED is allowed only in CREATE USER and ALTER USER");
+    }
+    return Optional.empty();
   }
 }

@@ -185,7 +185,7 @@ public final class CatalogReader {
   }
 
   /** Returns whether the binlog contains the changes of a namespace. */
-  boolean isLogged(String namespace) {
+  public boolean isLogged(String namespace) {
     return new StoredBinlog(context.engine().client(), snapshot).isLogged(namespace);
   }
 

@@ -9,8 +9,8 @@ import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.runtime.DeclaredValues;
 import io.arrowraft.sql.expression.runtime.MySqlDateText;
 import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.NameReference;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ExpressionSql;
@@ -60,7 +60,7 @@ public record ColumnDescription(
     Optional<String> onUpdate,
     String comment) {
 
-  static final String CHARACTER_SET = "utf8mb4";
+  public static final String CHARACTER_SET = "utf8mb4";
 
   static List<ColumnDescription> of(TableSchema table) {
     List<TableKey> keys = TableKey.of(table);
@@ -124,7 +124,7 @@ public record ColumnDescription(
             "current_timestamp ( )",
             "localtimestamp ( )",
             "cast ( current_timestamp ( ) as timestamp_ntz )")
-        .contains(SqlText.join(SqlText.parse(sql).tokens()).toLowerCase(Locale.ROOT));
+        .contains(SqlText.parse(sql).standardForm().toLowerCase(Locale.ROOT));
   }
 
   /** Formats a stored expression for MySQL. */
@@ -138,23 +138,23 @@ public record ColumnDescription(
    */
   private static String ofSpark(RowExpression expression, TableSchema table) {
     String text = ExpressionSql.of(expression, table.columns());
-    SqlText parsed = SqlText.parse(text, Dialect.SPARK);
-    StringBuilder result = new StringBuilder(text);
-    for (int at = parsed.tokens().size() - 1; at >= 0; at--) {
-      Token token = parsed.token(at);
-      if (token.is("LENGTH") && parsed.token(at + 1).is("(")) {
-        result.insert(token.start(), "char_");
-      } else if (token.kind() == Token.Kind.WORD
-          && !parsed.token(at + 1).is("(")
-          && table
-              .column(token.text())
-              .filter(column -> column.name().equals(token.text()))
-              .isPresent()) {
-        // Django finds the columns of a check by their quotes.
-        result.replace(token.start(), token.end(), SqlQuoting.identifier(token.text()));
-      }
+    return NameReference.replaceAll(
+        SqlText.parse(text, Dialect.SPARK), reference -> mySqlSpelling(reference, table));
+  }
+
+  private static Optional<String> mySqlSpelling(NameReference reference, TableSchema table) {
+    String name = reference.name();
+    if (reference.form() != NameReference.Form.UNQUOTED) {
+      return Optional.empty();
     }
-    return result.toString();
+    if (reference.called()) {
+      return name.equalsIgnoreCase("length") ? Optional.of("char_" + name) : Optional.empty();
+    }
+    // Django finds the columns of a check by their quotes.
+    return table
+        .column(name)
+        .filter(column -> column.name().equals(name))
+        .map(column -> SqlQuoting.identifier(name));
   }
 
   private static Optional<String> collation(DeclaredType type, DataType spark) {

@@ -39,7 +39,7 @@ public record MySqlCreateTable(
     Map<String, TableConstraint> constraints,
     String collation,
     Optional<String> comment) {
-  static MySqlCreateTable of(TableSchema table) {
+  public static MySqlCreateTable of(TableSchema table) {
     Map<String, TableConstraint> constraints = new LinkedHashMap<>();
     // MySQL lists constraints by name, and schema reflection keeps this order.
     Comparator<TableConstraint> byName =
@@ -58,7 +58,7 @@ public record MySqlCreateTable(
   }
 
   /** Returns the statement, with the current value of the table's counter. */
-  String statement(StatementContext context) {
+  public String statement(StatementContext context) {
     return statement(
         AutoIncrement.next(context, table)
             .orElseGet(
@@ -122,7 +122,7 @@ public record MySqlCreateTable(
   }
 
   /** Returns the features of a table that MySQL's syntax cannot express. */
-  static List<String> omissions(TableSchema table) {
+  public static List<String> omissions(TableSchema table) {
     List<String> omitted = new ArrayList<>();
 
     table.properties().keySet().stream()

@@ -133,7 +133,7 @@ public final class SystemRelation implements Table {
   }
 
   /** Returns all rows as the result of a statement. */
-  QueryResult result(StatementContext context) {
+  public QueryResult result(StatementContext context) {
     return QueryResult.of(
         Stream.of(schema.fields())
             .map(each -> ResultColumn.of(each.name(), each.dataType()))

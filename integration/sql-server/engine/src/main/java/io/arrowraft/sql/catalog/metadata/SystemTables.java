@@ -2,6 +2,7 @@ package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.proto.pd.SqlReportRequest.Period;
 import io.arrowraft.sql.catalog.metadata.SystemRelation.Source;
+import io.arrowraft.sql.parser.tree.command.ShowStatement;
 import io.arrowraft.sql.session.ResourceLines;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
 /** The system tables that the resource {@code system-tables.txt} declares, with their sources. */
 public final class SystemTables {
   /** Is not listed as a database. */
-  static final String PERFORMANCE_SCHEMA = "performance_schema";
+  public static final String PERFORMANCE_SCHEMA = "performance_schema";
 
   private static final String SHOW = "show";
 
@@ -29,9 +30,9 @@ public final class SystemTables {
         : Optional.empty();
   }
 
-  /** Returns the result of a {@code SHOW} statement without clauses, by its other words. */
-  static Optional<SystemRelation> shown(String words) {
-    return Optional.ofNullable(SECTIONS.get(SHOW).get(words));
+  /** Returns the result of a {@code SHOW} statement without clauses. */
+  public static SystemRelation report(ShowStatement.Report.Kind kind) {
+    return SECTIONS.get(SHOW).get(kind.words());
   }
 
   static Collection<SystemRelation> ofInformationSchema() {

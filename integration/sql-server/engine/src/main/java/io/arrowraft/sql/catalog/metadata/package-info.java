@@ -1,6 +1,5 @@
 /**
- * Describes schemas and the server to clients: {@code information_schema}, {@code SHOW} and {@code
- * DESCRIBE}.
+ * Describes schemas and the server to clients: the system tables of {@code information_schema}, and the definitions that {@code SHOW} returns.
  *
  * <p>Reading order:
  *
@@ -10,8 +9,6 @@
  *       TableKey} express a schema in MySQL's terms.
  *   <li>{@link io.arrowraft.sql.catalog.metadata.SystemTables} connects the declared system tables
  *       to their rows.
- *   <li>{@link io.arrowraft.sql.command.show.ShowCommands} turns a statement into a query on
- *       them ({@code Listing}), or formats one definition ({@code DefinitionReports}).
  * </ol>
  *
  * <p>Invariants:

@@ -3,8 +3,8 @@ package io.arrowraft.sql.command.account;
 import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.catalog.user.UserAccount.Grant;
 import io.arrowraft.catalog.user.UserAccount.PasswordHash;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.StatementResult;
@@ -216,7 +216,7 @@ final class AccountCommands {
               .formatted(
                   account.grants().containsAll(scope.all()) ? "ALL PRIVILEGES" : privileges,
                   scope,
-                  Token.quoteName(account.name())));
+                  SqlQuoting.identifier(account.name())));
     }
     return statements;
   }

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.command.account;
 
 import io.arrowraft.catalog.user.UserAccount;
-import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.session.Privilege;
 import java.util.Arrays;
 import java.util.Set;
@@ -35,6 +35,6 @@ record GrantScope(String namespace, String table) {
   }
 
   private static String sql(String name) {
-    return name.isEmpty() ? "*" : Token.quoteName(name);
+    return name.isEmpty() ? "*" : SqlQuoting.identifier(name);
   }
 }

@@ -6,7 +6,7 @@ import io.arrowraft.runtime.security.AuditLog;
 import io.arrowraft.runtime.threads.SystemTime;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.tree.command.AccountStatement;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlCommand;
@@ -87,11 +87,10 @@ public final class SqlAccounts implements AutoCloseable {
   }
 
   /**
-   * Returns the command, or empty if the statement is of another kind. The text of a statement for
-   * which there is a command may contain a password, and must not be shown or logged.
+   * Returns the command for a statement, or fails if the server cannot enforce one of its clauses.
    */
-  public Optional<SqlCommand> parse(SqlText text) {
-    return new AccountParser(text, commands).parse();
+  public SqlCommand command(AccountStatement statement) {
+    return statement.accept(new AccountValidator(commands));
   }
 
   /**

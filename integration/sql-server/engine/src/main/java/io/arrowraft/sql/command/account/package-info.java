@@ -3,7 +3,7 @@
  *
  * <p>Reading order: {@link io.arrowraft.sql.command.account.SqlAccounts} is the entry point, {@code
  * AccountCache} holds the server's copy of the catalog's users, {@code Authenticator} verifies
- * passwords, {@code AuthenticatedUser} checks privileges, and {@code AccountParser} and {@code
+ * passwords, {@code AuthenticatedUser} checks privileges, and {@code AccountValidator} and {@code
  * AccountCommands} implement the statements.
  *
  * <ol>

@@ -4,7 +4,7 @@ import io.arrowraft.kv.KvClient;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.command.BinlogStatement;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.Privilege;
@@ -19,25 +19,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Parses the statements that turn the binlog on and off, and that purge it. */
-final class BinlogCommands {
-  private BinlogCommands() {}
+/** Creates the commands that turn the binlog on and off, and that purge it. */
+public final class BinlogCommands implements BinlogStatement.Visitor<SqlCommand> {
+  private final PlannedStatements planned;
 
-  /** Parses {@code DATABASE name BINLOG = ...} after {@code ALTER}, or returns empty. */
-  static Optional<SqlCommand> alter(TokenCursor tokens) {
-    if (!tokens.peek(2).is("BINLOG")
-        || tokens.acceptAny("DATABASE", "SCHEMA", "NAMESPACE").isEmpty()) {
-      return Optional.empty();
-    }
-    String written = tokens.identifier();
-    tokens.expect("BINLOG");
-    tokens.accept("=");
+  public BinlogCommands(PlannedStatements planned) {
+    this.planned = planned;
+  }
+
+  @Override
+  public SqlCommand visitSetMode(BinlogStatement.SetMode statement) {
     Mode mode =
-        tokens.expectAny("ON", "OFF").equals("OFF")
-            ? Mode.OFF
-            : tokens.accept("WITH", "DATA") ? Mode.ON_WITH_DATA : Mode.ON;
-    tokens.expectEnd();
-    return Optional.of(administer(context -> setMode(written, mode, context)));
+        switch (statement.mode()) {
+          case OFF -> Mode.OFF;
+          case ON -> Mode.ON;
+          case ON_WITH_DATA -> Mode.ON_WITH_DATA;
+        };
+    return administer(context -> setMode(statement.database(), mode, context));
+  }
+
+  @Override
+  public SqlCommand visitPurgeToFile(BinlogStatement.PurgeToFile statement) {
+    return administer(context -> purgeTo(statement.firstRetainedFile(), context));
+  }
+
+  @Override
+  public SqlCommand visitPurgeBeforeTime(BinlogStatement.PurgeBeforeTime statement) {
+    return administer(context -> purgeBefore(statement.time().text(), context));
   }
 
   private static void setMode(String written, Mode mode, StatementContext context) {
@@ -59,37 +67,30 @@ final class BinlogCommands {
     }
   }
 
-  /** Parses the words after {@code PURGE}. */
-  static SqlCommand purge(TokenCursor tokens, PlannedStatements planned) {
-    tokens.expect("BINARY", "LOGS");
-    if (tokens.expectAny("TO", "BEFORE").equals("BEFORE")) {
-      String seconds = "CAST(UNIX_TIMESTAMP(" + SqlText.join(tokens.rest()) + ") AS SIGNED)";
-      return administer(
-          context -> {
-            if (!(planned.evaluate(context.session().parse(seconds), List.of(), context).value()
-                instanceof Long before)) {
-              throw SqlError.INVALID_ARGUMENT.exception(
-                  "PURGE BINARY LOGS BEFORE needs a time, such as '2026-01-31 12:00:00'.");
-            }
-            BinlogChanges.purge(
-                context.engine().client(), next -> next.createdMillis() / 1000 < before);
-          });
+  private static void purgeTo(String name, StatementContext context) {
+    KvClient client = context.engine().client();
+    BinlogFile kept =
+        StoredBinlog.latest(client).files().stream()
+            .filter(file -> file.name().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    SqlError.UNKNOWN_BINLOG_FILE.exception(
+                        "The binlog has no file '%s'. SHOW BINARY LOGS lists them.", name));
+    BinlogChanges.purge(client, next -> next.number() <= kept.number());
+  }
+
+  private void purgeBefore(SqlText time, StatementContext context) {
+    SqlText seconds =
+        SqlText.parse(
+            "CAST(UNIX_TIMESTAMP(" + time.source() + ") AS SIGNED)",
+            time.dialect(),
+            time.options());
+    if (!(planned.evaluate(seconds, List.of(), context).value() instanceof Long before)) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "PURGE BINARY LOGS BEFORE needs a time, such as '2026-01-31 12:00:00'.");
     }
-    String name = tokens.string();
-    tokens.expectEnd();
-    return administer(
-        context -> {
-          KvClient client = context.engine().client();
-          BinlogFile kept =
-              StoredBinlog.latest(client).files().stream()
-                  .filter(file -> file.name().equals(name))
-                  .findFirst()
-                  .orElseThrow(
-                      () ->
-                          SqlError.UNKNOWN_BINLOG_FILE.exception(
-                              "The binlog has no file '%s'. SHOW BINARY LOGS lists them.", name));
-          BinlogChanges.purge(client, next -> next.number() <= kept.number());
-        });
+    BinlogChanges.purge(context.engine().client(), next -> next.createdMillis() / 1000 < before);
   }
 
   private static SqlCommand administer(Consumer<StatementContext> action) {

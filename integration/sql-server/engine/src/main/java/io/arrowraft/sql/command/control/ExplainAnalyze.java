@@ -3,7 +3,6 @@ package io.arrowraft.sql.command.control;
 import io.arrowraft.coprocessor.engine.QueryProfile;
 import io.arrowraft.coprocessor.engine.QueryProfile.Actuals;
 import io.arrowraft.kv.txn.PessimisticTransaction;
-import io.arrowraft.sql.catalog.metadata.TextResults;
 import io.arrowraft.sql.execute.local.runtime.QueryRun;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.BoundStatement;
@@ -34,7 +33,7 @@ public final class ExplainAnalyze implements SqlCommand {
   private int attempts;
   private long executedNanos;
 
-  ExplainAnalyze(
+  public ExplainAnalyze(
       SqlText statement,
       List<SqlValue> arguments,
       ClientSession session,
@@ -108,10 +107,6 @@ public final class ExplainAnalyze implements SqlCommand {
       total.add("retries", attempts - 1);
     }
     lines.add(total.add(QueryProfile.TIME, now - startNanos).annotate("Total"));
-    return table(lines);
-  }
-
-  static QueryResult table(List<String> lines) {
-    return TextResults.of(List.of("plan"), lines.stream().map(line -> List.of(line)).toList());
+    return ExplainCommand.planTable(lines);
   }
 }

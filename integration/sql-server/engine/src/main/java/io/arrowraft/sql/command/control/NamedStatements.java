@@ -2,14 +2,16 @@ package io.arrowraft.sql.command.control;
 
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.SyntaxOption;
-import io.arrowraft.sql.parser.text.Token;
-import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.command.DeallocateStatement;
+import io.arrowraft.sql.parser.tree.command.ExecuteStatement;
+import io.arrowraft.sql.parser.tree.command.PrepareStatement;
 import io.arrowraft.sql.result.UpdateResult;
-import io.arrowraft.sql.session.SessionState;
+import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.SqlCommand;
 import io.arrowraft.sql.session.StatementContext;
 import java.nio.charset.StandardCharsets;
@@ -18,67 +20,68 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /** The statements of a session's {@code PREPARE}, {@code EXECUTE} and {@code DEALLOCATE}. */
-final class NamedStatements {
+public final class NamedStatements {
   private static final long CHARACTERS_MAX = 4 << 20;
   private static final Set<String> NOT_PREPARABLE =
       Set.of("PREPARE", "EXECUTE", "DEALLOCATE", "LOAD");
 
   /** A statement with the values of its placeholders, and the namespace of its preparation. */
-  record Execution(SqlText text, List<SqlValue> arguments, Optional<String> database) {}
+  public record Execution(SqlText text, List<SqlValue> arguments, Optional<String> database) {}
 
   /** The text of a statement, with the rules by which it was prepared. Tokens would be larger. */
   private record Source(
       String sql, Dialect dialect, Set<SyntaxOption> options, Optional<String> database) {}
 
-  private final SessionState session;
-  private final BiConsumer<SqlText, StatementContext> check;
+  private final ClientSession session;
+  private final PlannedStatements planned;
   private final Map<String, Source> sources = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  /**
-   * @param check fails if a statement is invalid
-   */
-  NamedStatements(SessionState session, BiConsumer<SqlText, StatementContext> check) {
+  public NamedStatements(ClientSession session, PlannedStatements planned) {
     this.session = session;
-    this.check = check;
+    this.planned = planned;
   }
 
-  /** Parses {@code PREPARE} or {@code DEALLOCATE}, or returns empty for another statement. */
-  Optional<SqlCommand> parse(SqlText text) {
-    TokenCursor tokens = text.cursor();
-    if (tokens.accept("PREPARE")) {
-      String name = tokens.identifier();
-      tokens.expect("FROM");
-      Object source =
-          tokens.peek().kind() == Token.Kind.STRING
-              ? tokens.string()
-              : session.variable(tokens.userVariable()).value();
-      tokens.expectEnd();
-      return Optional.of(
-          context ->
-              prepare(
-                  name,
-                  source instanceof byte[] bytes
-                      ? new String(bytes, StandardCharsets.UTF_8)
-                      : String.valueOf(source),
-                  context));
-    } else if (tokens.accept("DEALLOCATE", "PREPARE") || tokens.accept("DROP", "PREPARE")) {
-      String name = tokens.identifier();
-      tokens.expectEnd();
-      return Optional.of(
-          context -> {
-            sourceOf(name);
-            sources.remove(name);
-            return UpdateResult.NONE;
-          });
+  /** Returns the command for {@code PREPARE}. */
+  public SqlCommand prepare(PrepareStatement statement) {
+    return context -> define(statement.name(), sqlOf(statement.source()), context);
+  }
+
+  /** Returns the command for {@code DEALLOCATE PREPARE}. */
+  public SqlCommand deallocate(DeallocateStatement statement) {
+    return SqlCommand.withoutResult(
+        context -> {
+          if (sources.remove(statement.name()) == null) {
+            throw unknown(statement.name());
+          }
+        });
+  }
+
+  /** Returns what an {@code EXECUTE} statement runs. */
+  public Execution resolve(ExecuteStatement statement) {
+    Source source = sources.get(statement.name());
+    if (source == null) {
+      throw unknown(statement.name());
     }
-    return Optional.empty();
+    return new Execution(
+        SqlText.parse(source.sql(), source.dialect(), source.options()),
+        statement.variables().stream().map(session::variable).toList(),
+        source.database());
+  }
+
+  private String sqlOf(PrepareStatement.Source source) {
+    if (source instanceof PrepareStatement.Source.Literal literal) {
+      return literal.sql().plaintext();
+    }
+    Object value = session.variable(((PrepareStatement.Source.Variable) source).name()).value();
+    return value instanceof byte[] bytes
+        ? new String(bytes, StandardCharsets.UTF_8)
+        : String.valueOf(value);
   }
 
   /** As in MySQL, an earlier statement of the same name is removed even if this one is invalid. */
-  private UpdateResult prepare(String name, String source, StatementContext context) {
+  private UpdateResult define(String name, String source, StatementContext context) {
     sources.remove(name);
     int limit = context.engine().settings().get(SqlSettings.PREPARED_STATEMENTS_MAX);
     long used =
@@ -91,44 +94,27 @@ final class NamedStatements {
           limit, CHARACTERS_MAX);
     }
     SqlText text = session.parse(source);
-    if (text.tokens().isEmpty()) {
+    if (text.isEmpty()) {
       throw SqlError.EMPTY_QUERY.exception("Query was empty.");
     } else if (NOT_PREPARABLE.contains(text.keyword(0))) {
       throw SqlError.NOT_PREPARABLE.exception(
           "%s cannot be prepared. Run it directly.", text.keyword(0));
     }
-    check.accept(text, context);
+    session.running().detach();
+    if (PlannedStatements.canDescribe(text)) {
+      planned.planner().describe(text, context);
+    }
     sources.put(name, new Source(source, text.dialect(), text.options(), session.database()));
     return UpdateResult.NONE;
   }
 
-  /** Returns what an {@code EXECUTE} statement runs. */
-  Execution resolve(SqlText execute) {
-    TokenCursor tokens = execute.cursor();
-    tokens.expect("EXECUTE");
-    String name = tokens.identifier();
-    List<SqlValue> arguments =
-        tokens.accept("USING")
-            ? tokens.commaSeparated(() -> session.variable(tokens.userVariable()))
-            : List.of();
-    tokens.expectEnd();
-    Source source = sourceOf(name);
-    return new Execution(
-        SqlText.parse(source.sql(), source.dialect(), source.options()),
-        arguments,
-        source.database());
+  private static SqlException unknown(String name) {
+    return SqlError.UNKNOWN_STATEMENT.exception(
+        "Unknown prepared statement '%s'. Create it with PREPARE.", name);
   }
 
-  private Source sourceOf(String name) {
-    Source source = sources.get(name);
-    if (source == null) {
-      throw SqlError.UNKNOWN_STATEMENT.exception(
-          "Unknown prepared statement '%s'. Create it with PREPARE.", name);
-    }
-    return source;
-  }
-
-  void clear() {
+  /** Deallocates all statements. */
+  public void clear() {
     sources.clear();
   }
 }

@@ -13,6 +13,7 @@ import io.arrowraft.sql.optimize.SqlPlanner;
 import io.arrowraft.sql.optimize.WritePlan;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.StatementTraits;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
@@ -28,6 +29,11 @@ import org.apache.spark.unsafe.types.UTF8String;
 
 /** Plans and runs queries and DML. Thread-safe. */
 public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteExecutor writes) {
+  /** Returns whether preparing a statement plans it, to check it and to find its columns. */
+  public static boolean canDescribe(SqlText text) {
+    return StatementTraits.startsQueryOrDml(text) || text.isWrite();
+  }
+
   /** Starts a query, or applies DML. */
   public StatementResult execute(SqlText text, List<SqlValue> arguments, StatementContext context) {
     BoundStatement bound;

@@ -3,7 +3,8 @@ package io.arrowraft.sql.command.control;
 import io.arrowraft.catalog.check.IndexCheck;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.catalog.metadata.TextResults;
-import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.QualifiedName;
+import io.arrowraft.sql.parser.tree.command.TableMaintenanceStatement;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.Privilege;
@@ -17,21 +18,9 @@ import java.util.Locale;
 import java.util.function.BiConsumer;
 
 /** {@code CHECK}, {@code OPTIMIZE} and {@code REPAIR TABLE}, which report on each table in rows. */
-record TableMaintenance(String operation, List<List<String>> names, ClientSession session)
+public record TableMaintenance(TableMaintenanceStatement statement, ClientSession session)
     implements SqlCommand {
   private static final int FINDINGS_MAX = 100;
-
-  static SqlCommand parse(TokenCursor tokens, ClientSession session) {
-    String operation = tokens.next().text().toLowerCase(Locale.ROOT);
-    tokens.acceptAny("NO_WRITE_TO_BINLOG", "LOCAL");
-    tokens.expectAny("TABLE", "TABLES");
-    List<List<String>> names = tokens.commaSeparated(tokens::qualifiedName);
-    while (!tokens.atEnd()) {
-      tokens.accept("FOR");
-      tokens.expectAny("UPGRADE", "QUICK", "FAST", "MEDIUM", "EXTENDED", "CHANGED", "USE_FRM");
-    }
-    return new TableMaintenance(operation, names, session);
-  }
 
   @Override
   public StatementResult execute(StatementContext context) {
@@ -39,8 +28,9 @@ record TableMaintenance(String operation, List<List<String>> names, ClientSessio
     session.running().makeStandalone();
     CatalogReader catalog = new CatalogReader(context);
     List<List<String>> rows = new ArrayList<>();
-    for (List<String> parts : names) {
-      TableName name = catalog.resolve(parts);
+    String operation = statement.operation().name().toLowerCase(Locale.ROOT);
+    for (QualifiedName written : statement.tables()) {
+      TableName name = catalog.resolve(written.parts());
       session.user().require(Privilege.SELECT, name.namespace(), name.name());
       BiConsumer<String, String> report =
           (type, text) -> rows.add(List.of(name.toString(), operation, type, text));
@@ -50,18 +40,26 @@ record TableMaintenance(String operation, List<List<String>> names, ClientSessio
             (catalog.view(name).isPresent() ? "'%s' is not BASE TABLE" : "Table '%s' doesn't exist")
                 .formatted(name));
         report.accept("status", "Operation failed");
-      } else if (operation.equals("check")) {
-        check(name, context, report);
-      } else if (operation.equals("optimize")) {
+      } else {
+        maintain(name, context, report);
+      }
+    }
+    return TextResults.of(List.of("Table", "Op", "Msg_type", "Msg_text"), rows);
+  }
+
+  private void maintain(
+      TableName name, StatementContext context, BiConsumer<String, String> report) {
+    switch (statement.operation()) {
+      case CHECK -> check(name, context, report);
+      case OPTIMIZE -> {
         report.accept(
             "note",
             "Table does not need optimize, because the stores compact it in the background");
         report.accept("status", "OK");
-      } else {
-        report.accept("note", "The storage engine for the table doesn't support repair");
       }
+      case REPAIR ->
+          report.accept("note", "The storage engine for the table doesn't support repair");
     }
-    return TextResults.of(List.of("Table", "Op", "Msg_type", "Msg_text"), rows);
   }
 
   private static void check(

@@ -1,95 +1,80 @@
 package io.arrowraft.sql.command.control;
 
-import io.arrowraft.sql.parser.text.TokenCursor;
-import io.arrowraft.sql.result.UpdateResult;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement.AccessMode;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement.Begin;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement.Commit;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement.CreateSavepoint;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement.ReleaseSavepoint;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement.Rollback;
+import io.arrowraft.sql.parser.tree.command.TransactionStatement.RollbackToSavepoint;
 import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.SessionTransaction;
 import io.arrowraft.sql.session.SqlCommand;
-import io.arrowraft.sql.session.StatementContext;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Consumer;
 
-/** Parses the statements that begin and end transactions and savepoints. */
-final class TransactionCommands {
-  private TransactionCommands() {}
+/** Creates the commands that begin and end a session's transactions and savepoints. */
+public final class TransactionCommands implements TransactionStatement.Visitor<SqlCommand> {
+  private final ClientSession session;
 
-  static SqlCommand parse(TokenCursor tokens, ClientSession session) {
-    Consumer<StatementContext> action = action(tokens, session);
-    tokens.expectEnd();
-    return context -> {
-      action.accept(context);
-      return UpdateResult.NONE;
-    };
+  public TransactionCommands(ClientSession session) {
+    this.session = session;
   }
 
-  private static Consumer<StatementContext> action(TokenCursor tokens, ClientSession session) {
-    SessionTransaction transaction = session.transaction();
-    if (tokens.accept("SAVEPOINT")) {
-      String name = tokens.identifier();
-      return context -> transaction.savepoint(name);
-    }
-    if (tokens.accept("RELEASE", "SAVEPOINT")) {
-      String name = tokens.identifier();
-      return context -> transaction.release(name);
-    }
-    if (tokens.accept("START", "TRANSACTION")) {
-      return begin(tokens, session);
-    }
-    String verb = tokens.expectAny("BEGIN", "COMMIT", "ROLLBACK");
-    tokens.acceptAny("WORK", "TRANSACTION");
-    if (verb.equals("BEGIN")) {
-      return begin(tokens, session);
-    }
-    if (verb.equals("ROLLBACK") && tokens.accept("TO")) {
-      tokens.accept("SAVEPOINT");
-      String name = tokens.identifier();
-      return context -> transaction.rollbackTo(name);
-    }
-    return end(
-        tokens, transaction, verb.equals("COMMIT") ? transaction::commit : transaction::rollback);
+  @Override
+  public SqlCommand visitBegin(Begin statement) {
+    return SqlCommand.withoutResult(context -> begin(statement));
   }
 
-  private static Consumer<StatementContext> begin(TokenCursor tokens, ClientSession session) {
+  @Override
+  public SqlCommand visitCommit(Commit statement) {
+    return SqlCommand.withoutResult(context -> end(SessionTransaction::commit, statement.chain()));
+  }
+
+  @Override
+  public SqlCommand visitRollback(Rollback statement) {
+    return SqlCommand.withoutResult(
+        context -> end(SessionTransaction::rollback, statement.chain()));
+  }
+
+  @Override
+  public SqlCommand visitCreateSavepoint(CreateSavepoint statement) {
+    return SqlCommand.withoutResult(context -> session.transaction().savepoint(statement.name()));
+  }
+
+  @Override
+  public SqlCommand visitRollbackToSavepoint(RollbackToSavepoint statement) {
+    return SqlCommand.withoutResult(context -> session.transaction().rollbackTo(statement.name()));
+  }
+
+  @Override
+  public SqlCommand visitReleaseSavepoint(ReleaseSavepoint statement) {
+    return SqlCommand.withoutResult(context -> session.transaction().release(statement.name()));
+  }
+
+  /** As in MySQL, {@code BEGIN} releases the locks of {@code LOCK TABLES}. */
+  private void begin(Begin statement) {
     SessionTransaction transaction = session.transaction();
-    Set<String> options = new HashSet<>();
-    if (!tokens.atEnd()) {
-      options.addAll(tokens.commaSeparated(() -> option(tokens)));
+    session.tableLocks().unlockTables();
+    transaction.begin();
+    statement.accessMode().ifPresent(mode -> transaction.setReadOnly(mode == AccessMode.READ_ONLY));
+    if (statement.consistentSnapshot()) {
+      transaction.takeSnapshot(session.running());
     }
-    return context -> {
-      session.tableLocks().unlockTables();
+  }
+
+  /**
+   * {@code COMMIT AND CHAIN} begins a transaction with the same isolation level and access mode.
+   */
+  private void end(Consumer<SessionTransaction> commitOrRollback, boolean chain) {
+    SessionTransaction transaction = session.transaction();
+    boolean readCommitted = transaction.isReadCommitted();
+    boolean readOnly = transaction.isReadOnly();
+    commitOrRollback.accept(transaction);
+    if (chain) {
+      transaction.setReadCommitted(readCommitted);
+      transaction.setReadOnly(readOnly);
       transaction.begin();
-      if (options.contains("ONLY") || options.contains("WRITE")) {
-        transaction.setReadOnly(options.contains("ONLY"));
-      }
-      if (options.contains("SNAPSHOT")) {
-        transaction.takeSnapshot(session.running());
-      }
-    };
-  }
-
-  /** Consumes an option of {@code START TRANSACTION} and returns its last word. */
-  private static String option(TokenCursor tokens) {
-    if (tokens.accept("WITH", "CONSISTENT", "SNAPSHOT")) {
-      return "SNAPSHOT";
     }
-    tokens.expect("READ");
-    return tokens.expectAny("ONLY", "WRITE");
-  }
-
-  private static Consumer<StatementContext> end(
-      TokenCursor tokens, SessionTransaction transaction, Runnable finish) {
-    boolean chain = !tokens.accept("AND", "NO", "CHAIN") && tokens.accept("AND", "CHAIN");
-    tokens.accept("NO", "RELEASE");
-    return context -> {
-      boolean readCommitted = transaction.isReadCommitted();
-      boolean readOnly = transaction.isReadOnly();
-      finish.run();
-      if (chain) {
-        transaction.setReadCommitted(readCommitted);
-        transaction.setReadOnly(readOnly);
-        transaction.begin();
-      }
-    };
   }
 }

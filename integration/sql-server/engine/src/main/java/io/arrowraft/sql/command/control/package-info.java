@@ -1,9 +1,7 @@
 /**
- * The statements that act on sessions instead of tables: transaction control, {@code SET}, {@code
- * USE}, {@code KILL}, {@code EXPLAIN} and {@code SHOW WARNINGS}.
+ * The commands that control sessions and the server: transactions, {@code SET}, {@code USE}, {@code KILL}, {@code EXPLAIN}, {@code PREPARE}, table locks, table maintenance and the binlog.
  *
- * <p>{@code SessionCommands} recognizes them. {@code PlannedStatements} runs everything that has a
- * plan, including the expressions of these statements.
+ * <p>Each class is named after its statement. {@code KillCommand} is a short example of one command, and {@code TransactionCommands} of a visitor that creates the commands for a group of statements.
  *
  * <p>Invariant: a {@code SET} statement validates all its assignments before it applies any.
  *

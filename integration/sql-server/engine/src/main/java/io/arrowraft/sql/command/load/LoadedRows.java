@@ -2,20 +2,25 @@ package io.arrowraft.sql.command.load;
 
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.command.control.PlannedStatements;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.dml.InsertTarget;
+import io.arrowraft.sql.parser.text.NameReference;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
+import io.arrowraft.sql.parser.text.StatementTraits;
+import io.arrowraft.sql.parser.tree.command.LoadDataStatement;
+import io.arrowraft.sql.parser.tree.command.LoadDataStatement.Target;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,38 +53,52 @@ final class LoadedRows {
     }
   }
 
-  private final LoadData load;
+  private final LoadDataStatement load;
+  private final Charset charset;
   private final PlannedStatements planned;
   private final StatementContext context;
-  private final List<Token> targets;
+  private final List<Target> targets;
   private final String head;
   private final List<Piece> pieces = new ArrayList<>();
   private final List<String> rows = new ArrayList<>();
   private final List<SqlValue> arguments = new ArrayList<>();
+
+  /** The size of the assigned expressions, which each row repeats. */
+  private int assignedTokens;
+
   private long bytes;
   private long flushed;
   private UpdateResult total = UpdateResult.NONE;
 
   /** Checks the privileges, the columns and the assignments. */
-  LoadedRows(LoadData load, PlannedStatements planned, StatementContext context) {
+  LoadedRows(
+      LoadDataStatement load,
+      Charset charset,
+      PlannedStatements planned,
+      StatementContext context) {
     this.load = load;
+    this.charset = charset;
     this.planned = planned;
     this.context = context;
     CatalogReader catalog = new CatalogReader(context);
-    TableName name = catalog.resolve(load.table);
+    TableName name = catalog.resolve(load.table().parts());
     context.session().user().require(Privilege.INSERT, name.namespace(), name.name());
     TableSchema table = catalog.existingTable(name);
     this.targets =
-        !load.targets.isEmpty()
-            ? load.targets
+        !load.targets().isEmpty()
+            ? load.targets()
             : table.columns().stream()
-                .map(column -> Token.of(Token.Kind.QUOTED_NAME, column.name()))
+                .<Target>map(column -> new Target.Column(column.name()))
                 .toList();
     this.head =
         "%s INTO %s (%s) VALUES "
             .formatted(
-                load.replaces ? "REPLACE" : "INSERT IGNORE",
-                load.table.stream().map(Token::quoteName).collect(Collectors.joining(".")),
+                load.onDuplicate() == LoadDataStatement.OnDuplicate.REPLACE
+                    ? "REPLACE"
+                    : "INSERT IGNORE",
+                load.table().parts().stream()
+                    .map(SqlQuoting::identifier)
+                    .collect(Collectors.joining(".")),
                 layOut(table));
     planned
         .planner()
@@ -93,13 +112,13 @@ final class LoadedRows {
     // The fields that only the assignments read: variables, and the columns that they overwrite.
     Map<String, Integer> inputs = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (int i = 0; i < targets.size(); i++) {
-      Token target = targets.get(i);
-      if (!target.isName()
-          || load.assignments.stream()
-              .anyMatch(each -> each.column().equalsIgnoreCase(target.text()))) {
-        inputs.put(target.text(), i);
+      Target target = targets.get(i);
+      if (target instanceof Target.Variable
+          || load.assignments().stream()
+              .anyMatch(each -> each.column().equalsIgnoreCase(target.name()))) {
+        inputs.put(target.name(), i);
       } else {
-        Column column = table.columns().get(InsertTarget.position(table, target.text()));
+        Column column = table.columns().get(InsertTarget.position(table, target.name()));
         begin(column.name(), columns);
         pieces.add(
             new Piece(
@@ -108,9 +127,9 @@ final class LoadedRows {
                 SqlTable.valueTypeOf(column).equals(DataTypes.BinaryType)));
       }
     }
-    for (LoadData.Assignment assignment : load.assignments) {
+    for (LoadDataStatement.Assignment assignment : load.assignments()) {
       begin(assignment.column(), columns);
-      addValue(assignment.value(), inputs);
+      addValue(assignment.value().text(), inputs);
     }
     return columns.toString();
   }
@@ -135,28 +154,28 @@ final class LoadedRows {
 
   private void begin(String column, StringJoiner columns) {
     pieces.add(new Piece(pieces.isEmpty() ? "" : ","));
-    columns.add(Token.quoteName(column));
+    columns.add(SqlQuoting.identifier(column));
   }
 
+  /** Splits an assigned expression at the names that stand for fields. */
   private void addValue(SqlText value, Map<String, Integer> inputs) {
-    for (int i = 0; i < value.tokens().size(); i++) {
-      Token token = value.token(i);
-      boolean isInput =
-          inputs.containsKey(token.text())
-              && (token.kind() == Token.Kind.VARIABLE
-                  || (token.isName() && !value.token(i + 1).is("(")));
-      if (isInput
-          && token.isName()
-          && value.tokens().stream().anyMatch(each -> each.is("SELECT") || each.is("."))) {
+    int copied = 0;
+    for (NameReference reference : NameReference.findAll(value)) {
+      if (reference.called() || !inputs.containsKey(reference.name())) {
+        continue;
+      }
+      if (reference.form() != NameReference.Form.VARIABLE
+          && StatementTraits.hasSubqueryOrQualifiedName(value)) {
         throw SqlError.UNSUPPORTED.exception(
             "Column '%s' is loaded, assigned, and read by a subquery or a qualified name. Load its field into a variable.",
-            token.text());
+            reference.name());
       }
-      pieces.add(
-          isInput
-              ? new Piece("NULL", inputs.get(token.text()), false)
-              : new Piece(value.source().substring(token.start(), token.end())));
+      pieces.add(new Piece(value.source().substring(copied, reference.start())));
+      pieces.add(new Piece("NULL", inputs.get(reference.name()), /* binary= */ false));
+      copied = reference.end();
     }
+    pieces.add(new Piece(value.source().substring(copied)));
+    assignedTokens += value.tokenCount();
   }
 
   UpdateResult insertAll(RecordReader records) {
@@ -177,7 +196,8 @@ final class LoadedRows {
                 "Row %d was truncated; it contained more data than there were input columns"
                     .formatted(flushed + rows.size()));
       }
-      if (rows.size() * (pieces.size() + 1) > BATCH_VALUES || bytes > BATCH_BYTES) {
+      if (rows.size() * (pieces.size() + assignedTokens + 1) > BATCH_VALUES
+          || bytes > BATCH_BYTES) {
         flush();
       }
     }
@@ -205,8 +225,8 @@ final class LoadedRows {
       return SqlValue.NULL;
     }
     bytes += field.length;
-    if (!binary && !load.charset.equals(StandardCharsets.UTF_8)) {
-      return SqlValue.of(new String(field, load.charset));
+    if (!binary && !charset.equals(StandardCharsets.UTF_8)) {
+      return SqlValue.of(new String(field, charset));
     }
     UTF8String text = UTF8String.fromBytes(field);
     return binary || !text.isValid()

@@ -1,54 +1,33 @@
 package io.arrowraft.sql.command.load;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.parser.text.Token;
-import io.arrowraft.sql.parser.text.TokenCursor;
-import java.nio.charset.StandardCharsets;
+import io.arrowraft.sql.parser.tree.command.LoadDataStatement;
 
-/** The {@code FIELDS} and {@code LINES} clauses. */
+/** The delimiters of the {@code FIELDS} and {@code LINES} clauses, as the reader compares them. */
 final class RecordFormat {
   /** Equal to no byte, and not to the end of the file. */
   static final int NONE = -2;
 
-  byte[] fieldEnd = {'\t'};
-  byte[] lineStart = {};
-  byte[] lineEnd = {'\n'};
-  int quote = NONE;
-  int escape = '\\';
+  final byte[] fieldEnd;
+  final byte[] lineStart;
+  final byte[] lineEnd;
+  final int quote;
+  final int escape;
 
-  /** Parses the clauses, which are optional. */
-  RecordFormat(TokenCursor tokens) {
-    for (boolean more = !tokens.acceptAny("FIELDS", "COLUMNS").isEmpty(); more; ) {
-      tokens.accept("OPTIONALLY");
-      switch (tokens.acceptAny("TERMINATED", "ENCLOSED", "ESCAPED")) {
-        case "TERMINATED" -> fieldEnd = bytes(tokens);
-        case "ENCLOSED" -> quote = character(tokens);
-        case "ESCAPED" -> escape = character(tokens);
-        default -> more = false;
-      }
-    }
-    for (boolean more = tokens.accept("LINES"); more; ) {
-      switch (tokens.acceptAny("STARTING", "TERMINATED")) {
-        case "STARTING" -> lineStart = bytes(tokens);
-        case "TERMINATED" -> lineEnd = bytes(tokens);
-        default -> more = false;
-      }
-    }
+  RecordFormat(LoadDataStatement.FieldFormat fields, LoadDataStatement.LineFormat lines) {
+    fieldEnd = fields.terminatedBy().bytes();
+    lineStart = lines.startingBy().bytes();
+    lineEnd = lines.terminatedBy().bytes();
+    quote = singleByte(fields.enclosedBy().bytes());
+    escape = singleByte(fields.escapedBy().bytes());
+
     if (fieldEnd.length == 0 || lineEnd.length == 0) {
       throw SqlError.UNSUPPORTED.exception(
           "Fields and lines of a fixed width are not supported. Give both a terminator.");
     }
   }
 
-  private static byte[] bytes(TokenCursor tokens) {
-    tokens.expect("BY");
-    return tokens.peek().kind() == Token.Kind.BINARY
-        ? tokens.next().bytes()
-        : tokens.string().getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static int character(TokenCursor tokens) {
-    byte[] given = bytes(tokens);
+  private static int singleByte(byte[] given) {
     if (given.length > 1) {
       throw SqlError.INVALID_FIELD_SEPARATOR.exception(
           "ENCLOSED BY and ESCAPED BY take at most one byte.");

@@ -1,5 +1,11 @@
 package io.arrowraft.sql.command.show;
 
+import io.arrowraft.sql.parser.Keywords;
+import io.arrowraft.sql.parser.text.NameReference;
+import io.arrowraft.sql.parser.text.SyntaxOption;
+import io.arrowraft.sql.parser.text.SqlText;
+import java.util.Locale;
+import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.planner.catalyst.Trees;
@@ -246,10 +252,35 @@ final class DefinitionReports {
             .toList());
   }
 
-  private String requoted(String definition) {
-    return SqlQuoting.inStyleOf(context.session(), definition);
+  /**
+   * Quotes the names of a definition as {@code ANSI_QUOTES} and {@code sql_quote_show_create} say.
+   */
+  private String requoted(String definition) { SessionState session = context.session();
+    boolean ansi = session.syntax().contains(SyntaxOption.ANSI_QUOTES);
+    boolean always = session.variable("@@sql_quote_show_create").value().equals(1L);
+    if (always && !ansi) {
+      return definition;
+    }
+    return NameReference.replaceAll(
+        SqlText.parse(definition),
+        reference -> {
+          String name = reference.name();
+          if (reference.form() != NameReference.Form.QUOTED) {
+            return Optional.empty();
+          }
+          if (!always && !needsQuotes(name)) {
+            return Optional.of(name);
+          }
+          return Optional.of(ansi ? '"' + name.replace("\"", "\"\"") + '"' : SqlQuoting.identifier(name));
+        });
   }
 
+  private static boolean needsQuotes(String name) {
+    return !name.matches("[A-Za-z_]\\w*")
+        || Keywords.RESERVED.contains(name.toUpperCase(Locale.ROOT));
+  }
+
+  
   private SqlUser user() {
     return context.session().user();
   }

@@ -6,10 +6,11 @@ import io.arrowraft.sql.catalog.metadata.SystemTables;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.SyntaxOption;
-import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.command.ShowStatement.Filter;
 import io.arrowraft.sql.session.SessionState;
-import java.util.List;
+import io.arrowraft.table.TableName;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -74,30 +75,16 @@ enum Listing {
       "EVENT_NAME",
       "EVENT_SCHEMA Db, EVENT_NAME `Name`, `Definer`, TIME_ZONE `Time zone`, EVENT_TYPE `Type`, EXECUTE_AT `Execute at`, INTERVAL_VALUE `Interval value`, INTERVAL_FIELD `Interval field`, Starts, Ends, Status, Originator, character_set_client, collation_connection, DATABASE_COLLATION `Database Collation`");
 
-  /**
-   * The last clause of a statement.
-   *
-   * @param pattern an operator and its right operand, which test the name of each object
-   * @param suffix ends the label of a list of names
-   * @param condition refers to the result columns
-   */
-  record Filter(Optional<String> pattern, String suffix, Optional<String> condition) {
-    static final Filter NONE = new Filter(Optional.empty(), "", Optional.empty());
+  /** The database or table whose objects are listed, with the catalog's spelling. */
+  record Scope(Optional<String> database, Optional<String> table) {
+    static final Scope SERVER = new Scope(Optional.empty(), Optional.empty());
 
-    static Filter parse(TokenCursor tokens, Dialect dialect) {
-      if (tokens.accept("WHERE")) {
-        return new Filter(Optional.empty(), "", Optional.of(SqlText.join(tokens.until())));
-      }
-      return tokens.accept("LIKE") || !tokens.atEnd() ? like(tokens.string(), dialect) : NONE;
+    static Scope ofDatabase(String name) {
+      return new Scope(Optional.of(name), Optional.empty());
     }
 
-    /** In Spark's patterns, {@code *} matches any characters and {@code |} separates patterns. */
-    static Filter like(String pattern, Dialect dialect) {
-      String test =
-          dialect == Dialect.MYSQL
-              ? "LIKE lower(" + SqlQuoting.string(pattern) + ")"
-              : "RLIKE " + SqlQuoting.string("(?i)^(" + pattern.strip().replace("*", ".*") + ")$");
-      return new Filter(Optional.of(test), " (" + pattern + ")", Optional.empty());
+    static Scope ofTable(TableName name) {
+      return new Scope(Optional.of(name.namespace()), Optional.of(name.name()));
     }
   }
 
@@ -128,34 +115,66 @@ enum Listing {
   }
 
   /**
-   * Returns the query for the objects in {@code scope}: nothing, a namespace, or it and a table.
+   * Returns the query. It is text, so that its plan is cached, and so that it can contain a {@code
+   * WHERE} clause of either dialect. Each relation returns its rows in the order in which they are
+   * shown.
    */
-  SqlText query(List<String> scope, Filter filter, SessionState session) {
-    StringJoiner conditions = new StringJoiner(" AND ").add(this == OPEN_TABLES ? "FALSE" : "TRUE");
-    List<String> scopeColumns =
-        this == TRIGGERS || this == EVENTS ? List.of() : List.of("TABLE_SCHEMA", "TABLE_NAME");
-    for (int i = 0; i < Math.min(scope.size(), scopeColumns.size()); i++) {
-      conditions.add(scopeColumns.get(i) + " = " + SqlQuoting.string(scope.get(i)));
-    }
-    filter.pattern().ifPresent(test -> conditions.add("lower(" + nameColumn + ") " + test));
-    String subject = this == DATABASES ? "Database" : "Tables_in_" + String.join("", scope);
-    String label = SqlQuoting.identifier(subject + filter.suffix());
-    // Each relation returns its rows in the order in which they are shown.
-    return SqlText.parse(
-        "SELECT * FROM (SELECT %s FROM %s.`%s` WHERE %s) listing WHERE (%s)"
+  SqlText query(Scope scope, Optional<Filter> filter, SessionState session) {
+    Optional<String> pattern =
+        filter.orElse(null) instanceof Filter.Like like
+            ? Optional.of(like.pattern())
+            : Optional.empty();
+    String resultCondition =
+        filter.orElse(null) instanceof Filter.Where where
+            ? where.condition().text().standardForm()
+            : "TRUE";
+    String sql =
+        "SELECT * FROM (SELECT %s FROM %s.`%s` WHERE %s) listing WHERE ((%s))"
             .formatted(
-                columns.replace("%s", label),
+                columns.replace("%s", nameLabel(scope, pattern)),
                 namespace,
                 relation,
-                conditions,
-                filter.condition().orElse("TRUE")),
-        session.dialect(),
-        // The text has a standard form of strings and names, but the operators of the client.
-        session.syntax().stream()
-            .filter(
-                option ->
-                    option == SyntaxOption.PIPES_AS_CONCAT
-                        || option == SyntaxOption.HIGH_NOT_PRECEDENCE)
-            .collect(Collectors.toCollection(TreeSet::new)));
+                objectCondition(scope, pattern, session.dialect()),
+                resultCondition);
+    return SqlText.parse(sql, session.dialect(), operatorOptions(session));
+  }
+
+  /** Returns a label such as {@code Tables_in_shop (order%)}. */
+  private String nameLabel(Scope scope, Optional<String> pattern) {
+    String subject = this == DATABASES ? "Database" : "Tables_in_" + scope.database().orElse("");
+    return SqlQuoting.identifier(subject + pattern.map(text -> " (" + text + ")").orElse(""));
+  }
+
+  private String objectCondition(Scope scope, Optional<String> pattern, Dialect dialect) {
+    StringJoiner conditions = new StringJoiner(" AND ").add(this == OPEN_TABLES ? "FALSE" : "TRUE");
+    // The relations of triggers and events are empty, and lack these columns.
+    if (this != TRIGGERS && this != EVENTS) {
+      scope
+          .database()
+          .ifPresent(name -> conditions.add("TABLE_SCHEMA = " + SqlQuoting.string(name)));
+      scope.table().ifPresent(name -> conditions.add("TABLE_NAME = " + SqlQuoting.string(name)));
+    }
+    pattern.ifPresent(text -> conditions.add(nameMatches(text, dialect)));
+    return conditions.toString();
+  }
+
+  /** In Spark's patterns, {@code *} matches any characters and {@code |} separates patterns. */
+  private String nameMatches(String pattern, Dialect dialect) {
+    String name = "lower(" + nameColumn + ")";
+    return dialect == Dialect.MYSQL
+        ? name + " LIKE lower(" + SqlQuoting.string(pattern) + ")"
+        : name
+            + " RLIKE "
+            + SqlQuoting.string("(?i)^(" + pattern.strip().replace("*", ".*") + ")$");
+  }
+
+  /** The query has the standard form of strings and names, but the operators of the client. */
+  private static Set<SyntaxOption> operatorOptions(SessionState session) {
+    return session.syntax().stream()
+        .filter(
+            option ->
+                option == SyntaxOption.PIPES_AS_CONCAT
+                    || option == SyntaxOption.HIGH_NOT_PRECEDENCE)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

@@ -213,6 +213,24 @@ public final class SqlText {
     return known;
   }
 
+  /** Returns whether the statement has nothing but comments. */
+  public boolean isEmpty() {
+    return tokens.isEmpty();
+  }
+
+  /** Returns the number of tokens, which determines the memory that the statement occupies. */
+  public int tokenCount() {
+    return tokens.size();
+  }
+
+  /**
+   * Returns the text without comments, with one space between tokens, and with strings and names in
+   * the form of the default {@code sql_mode}.
+   */
+  public String standardForm() {
+    return join(tokens);
+  }
+
   /** Returns the number of {@code ?} placeholders. */
   public int placeholders() {
     return placeholders;

@@ -1,13 +1,11 @@
-package io.arrowraft.sql;
+package io.arrowraft.sql.parser.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.sql.parser.text.Dialect;
-import io.arrowraft.sql.parser.text.SqlText;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class StatementAuditTest {
+class StatementRedactionTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -21,7 +19,11 @@ class StatementAuditTest {
           false | KILL 7                                                         | KILL 7
           """)
   void omitsPasswordsAndValues(boolean aboutUsers, String statement, String recorded) {
-    assertThat(StatementAudit.redact(SqlText.parse(statement, Dialect.MYSQL), aboutUsers))
+    SqlText text = SqlText.parse(statement);
+    assertThat(
+            aboutUsers
+                ? StatementRedaction.withoutPasswords(text)
+                : StatementRedaction.withoutValues(text))
         .isEqualTo(recorded);
   }
 }
