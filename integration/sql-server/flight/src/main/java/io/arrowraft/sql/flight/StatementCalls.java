@@ -8,11 +8,11 @@ import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.StatementTraits;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.StatementResult;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -31,9 +31,6 @@ import org.apache.spark.sql.types.DataTypes;
 record StatementCalls(FlightSession session) {
   private static final Schema NO_COLUMNS = new Schema(List.of());
   private static final Pattern DOUBLE_QUOTED = Pattern.compile("\"((?:[^\"]|\"\")*+)\"");
-
-  /** The statements whose columns are known only when they run, and that have no effect. */
-  private static final Set<String> DESCRIBED_BY_RUNNING = Set.of("SHOW", "DESCRIBE", "DESC");
 
   /**
    * Runs a statement. The ticket names its result, so fetching cannot run it a second time. A
@@ -63,12 +60,13 @@ record StatementCalls(FlightSession session) {
     List<ResultColumn> columns = statement.columns();
     SqlText text = statement.text();
     // The JDBC driver runs a statement without columns as an update, and discards its rows.
-    if (text.keyword(0).equals("EXPLAIN") || text.keyword(1).equals("ANALYZE")) {
+    if (StatementTraits.returnsPlan(text)) {
       columns = List.of(ResultColumn.of("plan", DataTypes.StringType));
     } else if (columns.isEmpty()
         && text.placeholders() == 0
-        && DESCRIBED_BY_RUNNING.contains(text.keyword(0))
+        && StatementTraits.isShowOrDescribe(text)
         && sql.execute(text, List.of()) instanceof QueryResult result) {
+      // Their columns are known only when they run, and running them has no effect.
       result.rows().close();
       columns = result.columns();
     }

@@ -3,8 +3,8 @@ package io.arrowraft.sql.parser;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.parser.tree.Statement;
-import io.arrowraft.sql.parser.tree.ddl.LoggedStatement;
 import io.arrowraft.sql.parser.tree.command.CommandStatement;
+import io.arrowraft.sql.parser.tree.ddl.LoggedStatement;
 import java.util.Optional;
 
 /** Parses the statements of MySQL's dialect. It is the only entry point of this package. */

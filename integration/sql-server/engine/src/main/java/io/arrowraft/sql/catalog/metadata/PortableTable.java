@@ -58,7 +58,8 @@ public final class PortableTable {
     return of(MySqlCreateTable.of(table), logged);
   }
 
-  public static MySqlCreateTable of(MySqlCreateTable exact, Function<TableName, TableSchema> logged) {
+  public static MySqlCreateTable of(
+      MySqlCreateTable exact, Function<TableName, TableSchema> logged) {
     TableSchema table = exact.table();
     return new MySqlCreateTable(
         table,

@@ -1,15 +1,8 @@
 package io.arrowraft.sql.catalog.metadata;
 
-import io.arrowraft.sql.parser.Keywords;
-import io.arrowraft.sql.parser.text.NameReference;
-import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.parser.text.Token;
-import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.table.TableName;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Quotes names and strings in a form that both MySQL and Spark parse. */

@@ -1,5 +1,6 @@
 /**
- * Describes schemas and the server to clients: the system tables of {@code information_schema}, and the definitions that {@code SHOW} returns.
+ * Describes schemas and the server to clients: the system tables of {@code information_schema}, and
+ * the definitions that {@code SHOW} returns.
  *
  * <p>Reading order:
  *

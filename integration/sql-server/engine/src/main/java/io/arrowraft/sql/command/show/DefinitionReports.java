@@ -1,11 +1,5 @@
 package io.arrowraft.sql.command.show;
 
-import io.arrowraft.sql.parser.Keywords;
-import io.arrowraft.sql.parser.text.NameReference;
-import io.arrowraft.sql.parser.text.SyntaxOption;
-import io.arrowraft.sql.parser.text.SqlText;
-import java.util.Locale;
-import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.planner.catalyst.Trees;
@@ -26,9 +20,14 @@ import io.arrowraft.sql.catalog.metadata.ViewText;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
+import io.arrowraft.sql.parser.Keywords;
 import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.NameReference;
+import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.session.SqlUser;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
@@ -39,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.analysis.NoSuchViewException;
@@ -255,7 +255,8 @@ final class DefinitionReports {
   /**
    * Quotes the names of a definition as {@code ANSI_QUOTES} and {@code sql_quote_show_create} say.
    */
-  private String requoted(String definition) { SessionState session = context.session();
+  private String requoted(String definition) {
+    SessionState session = context.session();
     boolean ansi = session.syntax().contains(SyntaxOption.ANSI_QUOTES);
     boolean always = session.variable("@@sql_quote_show_create").value().equals(1L);
     if (always && !ansi) {
@@ -271,7 +272,8 @@ final class DefinitionReports {
           if (!always && !needsQuotes(name)) {
             return Optional.of(name);
           }
-          return Optional.of(ansi ? '"' + name.replace("\"", "\"\"") + '"' : SqlQuoting.identifier(name));
+          return Optional.of(
+              ansi ? '"' + name.replace("\"", "\"\"") + '"' : SqlQuoting.identifier(name));
         });
   }
 
@@ -280,7 +282,6 @@ final class DefinitionReports {
         || Keywords.RESERVED.contains(name.toUpperCase(Locale.ROOT));
   }
 
-  
   private SqlUser user() {
     return context.session().user();
   }
