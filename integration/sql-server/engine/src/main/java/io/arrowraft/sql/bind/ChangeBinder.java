@@ -6,10 +6,13 @@ import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.WritePlan;
-import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.ColumnAssignment;
+import io.arrowraft.sql.parser.tree.query.DeleteStatement;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.From;
 import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.SearchClauses;
+import io.arrowraft.sql.parser.tree.query.UpdateStatement;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -28,20 +31,16 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 final class ChangeBinder {
   private final QueryBinder queries;
   private final Planning planning;
-  private final DataStatement.Change change;
   private final Query.Select select;
   private final Scope scope;
   private final boolean joined;
   private final List<From.Table> tables = new ArrayList<>();
 
-  ChangeBinder(QueryBinder queries, DataStatement.Change change) {
+  ChangeBinder(QueryBinder queries, SearchClauses search) {
     this.queries = queries;
     this.planning = queries.planning();
-    this.change = change;
-    this.select =
-        (Query.Select) (change.rows() instanceof Query.With with ? with.body() : change.rows());
-    this.scope =
-        change.rows() instanceof Query.With with ? queries.scopeOf(with, Scope.EMPTY) : Scope.EMPTY;
+    this.select = Query.Select.all(search.tables(), search.where(), search.trailing());
+    this.scope = queries.scopeOf(search.with(), Scope.EMPTY);
     this.joined = select.from() instanceof From.Join;
     findTables(select.from());
   }
@@ -51,33 +50,60 @@ final class ChangeBinder {
       findTables(join.left());
       findTables(join.right());
     } else if (from instanceof From.Table table
-        && table.time() == null
-        && table.version() == null
-        && (table.name().size() > 1 || scope.table(table.name().get(0)).isEmpty())) {
+        && !table.isTimeTravel()
+        && scope.table(table.name()).isEmpty()) {
       tables.add(table);
     }
   }
 
-  WritePlan plan() {
-    boolean delete = change.assignments().isEmpty();
-    List<From.Table> owners = delete ? deletedTables() : assignedTables();
+  WritePlan plan(DeleteStatement delete) {
+    List<From.Table> changed =
+        delete.targets().isEmpty()
+            ? List.of(onlyTable())
+            : delete.targets().stream().map(name -> tableNamed(name.parts())).toList();
+    return toPlan(selectKeys(changed, Privilege.DELETE), delete.ignore());
+  }
+
+  WritePlan plan(UpdateStatement update) {
+    List<ColumnAssignment> assignments = update.assignments();
+    List<From.Table> owners =
+        assignments.stream()
+            .map(assignment -> joined ? owner(assignment.column()) : onlyTable())
+            .toList();
+    Selection selection = selectKeys(owners, Privilege.UPDATE);
+    ColumnValues values = selection.values();
+    int keyCount = values.size();
+    for (int i = 0; i < assignments.size(); i++) {
+      WritePlan.Target target = selection.targets().get(owners.get(i));
+      values.update(target.table(), assignments.get(i), target.inputs(), joined);
+    }
+    // Unlike SET a = 1, SET a = b can reveal a stored value.
+    if (selection.columns().all().stream()
+        .anyMatch(column -> values.read(keyCount, column.value()))) {
+      for (WritePlan.Target target : selection.targets().values()) {
+        planning.require(Privilege.SELECT, target.table().tableName());
+      }
+    }
+    return toPlan(selection, update.ignore());
+  }
+
+  /** The rows to change, with a select list that starts with the key of each changed table. */
+  private record Selection(
+      LogicalPlan rows,
+      FromColumns columns,
+      ColumnValues values,
+      Map<From.Table, WritePlan.Target> targets) {}
+
+  private Selection selectKeys(List<From.Table> changed, Privilege privilege) {
     Map<From.Table, TableSchema> schemas = new LinkedHashMap<>();
     Map<From.Table, LogicalPlan> locked = new HashMap<>();
-    for (From.Table table : tables.stream().filter(owners::contains).toList()) {
-      TableSchema schema =
-          planning.table(table.name(), delete ? Privilege.DELETE : Privilege.UPDATE);
+    for (From.Table table : tables.stream().filter(changed::contains).toList()) {
+      TableSchema schema = planning.table(table.name().parts(), privilege);
       schemas.put(table, schema);
-      locked.put(
-          table,
-          planning.relation(
-              SqlTable.of(schema).locked(LockWaitPolicy.WAIT, /* withChildren= */ false)));
-      if (joined || select.where() != null || !select.tail().equals(Query.Tail.NONE)) {
-        planning.require(Privilege.SELECT, schema.tableName());
-      }
+      locked.put(table, lockedRows(schema));
     }
     SelectBinder binder = new SelectBinder(queries, select, scope);
     Relation from = binder.from(locked);
-    // The values are computed above the limit, so that only the changed rows can make them fail.
     LogicalPlan rows = binder.selection(from);
     ColumnValues values = new ColumnValues(queries, binder.block());
     Map<From.Table, WritePlan.Target> targets = new LinkedHashMap<>();
@@ -85,36 +111,39 @@ final class ChangeBinder {
         (table, schema) -> {
           targets.put(table, new WritePlan.Target(schema, values.size(), new ArrayList<>()));
           for (String key : RowIdColumn.rowId(schema).fieldNames()) {
-            values.add(
-                from.columns()
-                    .find(
-                        List.of(planning.qualify(table.name()).namespace(), table.alias(), key),
-                        "field list")
-                    .value());
+            List<String> name = List.of(databaseOf(table), table.alias(), key);
+            values.add(from.columns().find(name, Clause.VALUES).value());
           }
         });
-    int keys = values.size();
-    for (int i = 0; i < change.assignments().size(); i++) {
-      WritePlan.Target target = targets.get(owners.get(i));
-      values.update(target.table(), change.assignments().get(i), target.inputs(), joined);
+    return new Selection(rows, from.columns(), values, targets);
+  }
+
+  /**
+   * {@code DELETE FROM t WHERE a = 1} requires the privilege to read, but {@code DELETE FROM t}
+   * does not.
+   */
+  private LogicalPlan lockedRows(TableSchema table) {
+    if (joined || select.where() != null || select.trailing().sortsOrLimits()) {
+      planning.require(Privilege.SELECT, table.tableName());
     }
-    if (from.columns().all().stream().anyMatch(column -> values.read(keys, column.value()))) {
-      schemas.values().forEach(schema -> planning.require(Privilege.SELECT, schema.tableName()));
-    }
+    return planning.relation(
+        SqlTable.of(table).locked(LockWaitPolicy.WAIT, /* withChildren= */ false));
+  }
+
+  /** The values are computed above the limit, so that only the changed rows can make them fail. */
+  private WritePlan toPlan(Selection selection, boolean ignore) {
     return new WritePlan.Change(
-        queries.optimize(values.plan(rows)), List.copyOf(targets.values()), change.ignore());
+        queries.optimize(selection.values().plan(selection.rows())),
+        List.copyOf(selection.targets().values()),
+        ignore);
   }
 
-  private List<From.Table> deletedTables() {
-    return change.deleted().isEmpty()
-        ? List.of(tableNamed(List.of()))
-        : change.deleted().stream().map(this::tableNamed).toList();
+  private From.Table onlyTable() {
+    return tableNamed(List.of());
   }
 
-  private List<From.Table> assignedTables() {
-    return change.assignments().stream()
-        .map(assignment -> joined ? owner(assignment.column()) : tableNamed(List.of()))
-        .toList();
+  private String databaseOf(From.Table table) {
+    return planning.qualify(table.name().parts()).namespace();
   }
 
   /** Returns the table of an assigned column. It is needed before the join is bound, to lock it. */
@@ -126,7 +155,7 @@ final class ChangeBinder {
                 table ->
                     parts.size() == 1
                         ? planning
-                            .relation(table.name(), null, null)
+                            .relation(table.name().parts(), null, null)
                             .output()
                             .exists(column -> column.name().equalsIgnoreCase(name.last()))
                         : parts.size() == 2 && table.alias().equalsIgnoreCase(parts.get(0)))
@@ -147,23 +176,14 @@ final class ChangeBinder {
     return name.size() != 1
         || tables.stream().filter(other -> other.alias().equalsIgnoreCase(table.alias())).count()
             == 1
-        || planning
-            .qualify(name)
-            .namespace()
-            .equalsIgnoreCase(planning.qualify(table.name()).namespace());
+        || planning.qualify(name).namespace().equalsIgnoreCase(databaseOf(table));
   }
 
   private From.Table tableNamed(List<String> name) {
     return tables.stream()
         .filter(
             table ->
-                new FromColumns.Entry(
-                        planning.qualify(table.name()).namespace(),
-                        table.alias(),
-                        "",
-                        null,
-                        false,
-                        null)
+                new FromColumns.Entry(databaseOf(table), table.alias(), "", null, false, null)
                     .belongsTo(name))
         .filter(table -> isKnownAs(table, name))
         .findFirst()

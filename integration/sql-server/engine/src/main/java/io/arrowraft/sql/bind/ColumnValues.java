@@ -13,7 +13,7 @@ import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.WritePlan.ColumnInput;
 import io.arrowraft.sql.optimize.dml.InsertTarget;
-import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.ColumnAssignment;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableSchema;
@@ -38,7 +38,7 @@ import org.apache.spark.sql.types.Metadata;
  */
 final class ColumnValues {
   private final Planning planning;
-  private final Block block;
+  private final QueryBlock block;
   private final ExpressionBinder binder;
   private final List<Alias> values = new ArrayList<>();
 
@@ -48,7 +48,7 @@ final class ColumnValues {
   /** The converted value of each assigned column, by the id of its operand. */
   private final Map<ExprId, Alias> stored = new HashMap<>();
 
-  ColumnValues(QueryBinder queries, Block block) {
+  ColumnValues(QueryBinder queries, QueryBlock block) {
     this.planning = queries.planning();
     this.block = block;
     this.binder = new ExpressionBinder(queries, block);
@@ -93,8 +93,8 @@ final class ColumnValues {
     ColumnInput input = add(table, column, written);
     if (input.ordinal() != ColumnInput.DEFAULT) {
       Attribute value = stored(table, input);
-      block.columns =
-          block.columns.and(FromColumns.of(table.namespace(), table.name(), List.of(value)));
+      block.setColumns(
+          block.columns().and(FromColumns.of(table.namespace(), table.name(), List.of(value))));
     }
     return input;
   }
@@ -103,8 +103,8 @@ final class ColumnValues {
     if (written instanceof Expr.Default) {
       return new ColumnInput(column, ColumnInput.DEFAULT);
     }
-    block.clause = Block.Clause.VALUES;
-    block.written = table;
+    block.enter(Clause.VALUES);
+    block.setWrittenTable(table);
     Expression value = binder.value(written);
     for (Attribute read : list(value.references().toSeq())) {
       if (unreadable.containsKey(read.exprId())) {
@@ -122,11 +122,8 @@ final class ColumnValues {
    * @param inputs the earlier assignments to that row, to which this one is added
    */
   void update(
-      TableSchema table,
-      DataStatement.Assignment assignment,
-      List<ColumnInput> inputs,
-      boolean joined) {
-    FromColumns.Entry target = target(block.columns, assignment.column());
+      TableSchema table, ColumnAssignment assignment, List<ColumnInput> inputs, boolean joined) {
+    FromColumns.Entry target = target(block.columns(), assignment.column());
     int column = InsertTarget.position(table, target.name());
     ColumnInput input = add(table, column, assignment.value());
     inputs.removeIf(earlier -> earlier.column() == column);
@@ -137,14 +134,14 @@ final class ColumnValues {
           old, joined ? "with a join, where the order of assignments is undefined" : "for DEFAULT");
     } else {
       Attribute assigned = stored(table, input);
-      block.columns = block.columns.map(each -> each.exprId().equals(old) ? assigned : each);
+      block.setColumns(block.columns().map(each -> each.exprId().equals(old) ? assigned : each));
     }
   }
 
   static FromColumns.Entry target(FromColumns columns, Expr.Name name) {
-    FromColumns.Entry column = columns.find(name.parts(), Block.Clause.VALUES.label);
+    FromColumns.Entry column = columns.find(name.parts(), Clause.VALUES);
     if (column == null) {
-      throw FromColumns.unknown(name, Block.Clause.VALUES.label);
+      throw FromColumns.unknown(name, Clause.VALUES);
     }
     return column;
   }

@@ -8,6 +8,7 @@ import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.correlation.FirstOccurrence;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.WithClause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -38,7 +39,7 @@ import scala.collection.immutable.Seq;
  */
 final class CommonTable {
   private final QueryBinder queries;
-  private final Query.CommonTable written;
+  private final WithClause.Definition written;
   private final boolean mayRecurse;
   private final Scope scope;
 
@@ -57,7 +58,7 @@ final class CommonTable {
     int references;
   }
 
-  CommonTable(QueryBinder queries, Query.CommonTable written, boolean mayRecurse, Scope scope) {
+  CommonTable(QueryBinder queries, WithClause.Definition written, boolean mayRecurse, Scope scope) {
     this.queries = queries;
     this.written = written;
     this.mayRecurse = mayRecurse;
@@ -117,7 +118,7 @@ final class CommonTable {
     recursion = new Recursion();
     try {
       return written.query() instanceof Query.Ordered ordered
-          ? queries.ordered(loop(ordered.input()), ordered.tail(), scope)
+          ? queries.ordered(loop(ordered.input()), ordered.trailing(), scope)
           : loop(written.query());
     } finally {
       recursion = null;

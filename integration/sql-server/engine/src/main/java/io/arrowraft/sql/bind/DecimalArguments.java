@@ -1,13 +1,13 @@
 package io.arrowraft.sql.bind;
 
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
+import io.arrowraft.sql.expression.mysql.OperatorCalls;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.optimize.Planning;
+import io.arrowraft.sql.parser.tree.query.ArithmeticExpression;
+import io.arrowraft.sql.parser.tree.query.ArithmeticOperator;
 import io.arrowraft.sql.parser.tree.query.Expr;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.StringType;
@@ -23,26 +23,26 @@ import org.apache.spark.sql.types.StringType;
  * </ul>
  */
 record DecimalArguments(Planning planning) {
-  private static final Set<String> OPERATORS =
-      Stream.of("+", "-", "*", "/", "%")
-          .map(symbol -> Expr.OPERATOR + symbol)
-          .collect(Collectors.toSet());
+  private static final Set<ArithmeticOperator> ON_DECIMALS =
+      Set.of(
+          ArithmeticOperator.ADD,
+          ArithmeticOperator.SUBTRACT,
+          ArithmeticOperator.MULTIPLY,
+          ArithmeticOperator.DIVIDE,
+          ArithmeticOperator.REMAINDER);
 
-  static boolean isArithmetic(Expr.Call call) {
-    return OPERATORS.contains(call.name());
-  }
-
-  /** Applies an arithmetic operator to its bound operands. */
-  Expression apply(Expr.Call call, List<Expression> operands) {
-    Expr left = call.arguments().get(0);
-    Expr right = call.arguments().get(1);
+  /** Applies an operator to its bound operands. */
+  Expression apply(ArithmeticExpression written, Expression left, Expression right) {
+    ArithmeticOperator operator = written.operator();
+    if (!ON_DECIMALS.contains(operator)) {
+      return OperatorCalls.arithmetic(operator, left, right);
+    }
     Expression result =
-        MySqlFunctions.call(
-            call.name(),
-            List.of(
-                converted(left, operands.get(0), operands.get(1)),
-                converted(right, operands.get(1), operands.get(0))));
-    return call.name().equals(Expr.OPERATOR + "/") && hasArgument(left)
+        OperatorCalls.arithmetic(
+            operator,
+            converted(written.left(), left, right),
+            converted(written.right(), right, left));
+    return operator == ArithmeticOperator.DIVIDE && hasArgument(written.left())
         ? MySqlFunctions.withAllDigitsShown(result)
         : result;
   }
@@ -62,8 +62,8 @@ record DecimalArguments(Planning planning) {
 
   private boolean hasArgument(Expr written) {
     return isArgument(written)
-        || (written instanceof Expr.Call call
-            && isArithmetic(call)
-            && call.arguments().stream().anyMatch(this::hasArgument));
+        || (written instanceof ArithmeticExpression arithmetic
+            && ON_DECIMALS.contains(arithmetic.operator())
+            && arithmetic.children().stream().anyMatch(this::hasArgument));
   }
 }

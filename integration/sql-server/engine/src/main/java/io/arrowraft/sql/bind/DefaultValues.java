@@ -34,16 +34,15 @@ final class DefaultValues {
     }
   }
 
-  Expression of(Expr.Call call, Block block) {
-    if (call.arguments().size() != 1 || !(call.arguments().get(0) instanceof Expr.Name name)) {
-      throw SqlError.SYNTAX.exception("The argument of DEFAULT must be a column.");
-    }
-    FromColumns.Entry entry = block.columns.find(name.parts(), block.clause.label);
+  Expression of(Expr.Name name, QueryBlock block) {
+    FromColumns.Entry entry = block.columns().find(name.parts(), block.clause());
     TableSchema table =
-        entry == null ? block.written : tables.getOrDefault(entry.value().exprId(), block.written);
+        entry == null
+            ? block.writtenTable()
+            : tables.getOrDefault(entry.value().exprId(), block.writtenTable());
     Column column = table == null ? null : table.column(name.last()).orElse(null);
     if (column == null && entry == null) {
-      throw FromColumns.unknown(name, block.clause.label);
+      throw FromColumns.unknown(name, block.clause());
     } else if (column == null || column.generator().flatMap(ColumnGenerator::formula).isPresent()) {
       throw SqlError.UNSUPPORTED.exception(
           "DEFAULT(%s) requires a column of a table whose default is a constant.", name.last());

@@ -5,11 +5,12 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.expression.mysql.MySqlFunctions;
+import io.arrowraft.sql.expression.mysql.OperatorCalls;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.query.From;
-import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.JoinCriteria;
+import io.arrowraft.sql.parser.tree.query.LockingClause;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +20,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.And;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.LateralSubquery;
 import org.apache.spark.sql.catalyst.plans.Inner$;
@@ -43,8 +43,8 @@ final class FromBinder {
   private static final int TABLES_MAX = 64;
 
   private final QueryBinder queries;
-  private final Block block;
-  private final List<Query.Lock> locks;
+  private final QueryBlock block;
+  private final List<LockingClause> locks;
   private final Map<From.Table, LogicalPlan> targets;
   private final Set<String> aliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final Set<String> qualifiedAliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
@@ -54,8 +54,8 @@ final class FromBinder {
    */
   FromBinder(
       QueryBinder queries,
-      Block block,
-      List<Query.Lock> locks,
+      QueryBlock block,
+      List<LockingClause> locks,
       Map<From.Table, LogicalPlan> targets) {
     this.queries = queries;
     this.block = block;
@@ -67,11 +67,19 @@ final class FromBinder {
     return SqlError.DUPLICATE_ALIAS.exception("Not unique table/alias: '%s'", alias);
   }
 
+  /** Fails for {@code t PARTITION (p0)}. */
+  static void rejectPartitions(List<String> partitions) {
+    if (!partitions.isEmpty()) {
+      throw SqlError.UNSUPPORTED.exception(
+          "A table's partitions have no names. Select the rows with WHERE.");
+    }
+  }
+
   /** Binds a clause, which may be null. */
   Relation bind(From from) {
     Relation rows =
         from == null ? new Relation(new OneRowRelation(), FromColumns.NONE) : reference(from);
-    for (Query.Lock lock : locks) {
+    for (LockingClause lock : locks) {
       for (String table : lock.tables()) {
         if (!aliases.contains(table)) {
           throw SqlError.UNKNOWN_TABLE.exception(
@@ -86,17 +94,20 @@ final class FromBinder {
     if (from instanceof From.Join join) {
       return queries.nested(() -> join(join));
     } else if (from instanceof From.Derived derived) {
-      return derived(derived, block.scope);
-    } else if (from instanceof From.Generated generated) {
-      List<Expression> arguments = constants().values(generated.call().arguments());
-      LogicalPlan rows = queries.planning().tableFunction(generated.call().name(), arguments);
-      return named(null, generated.alias(), QueryBinder.asTable(rows, generated.columns()));
+      return derived(derived, block.scope());
+    } else if (from instanceof From.TableFunction function) {
+      List<Expression> arguments = constants().values(function.arguments());
+      LogicalPlan rows = queries.planning().tableFunction(function.name(), arguments);
+      return named(null, function.alias(), QueryBinder.asTable(rows, function.columns()));
+    } else if (from instanceof From.JsonTable) {
+      throw SqlError.UNSUPPORTED.exception(
+          "JSON_TABLE is not supported. Use JSON_EXTRACT, or variant_explode in Spark's dialect.");
     }
     return table((From.Table) from);
   }
 
   private ExpressionBinder constants() {
-    return new ExpressionBinder(queries, new Block(Scope.EMPTY));
+    return new ExpressionBinder(queries, new QueryBlock(Scope.EMPTY));
   }
 
   private Relation derived(From.Derived derived, Scope scope) {
@@ -109,15 +120,15 @@ final class FromBinder {
   }
 
   private Relation table(From.Table table) {
-    Optional<CommonTable> common =
-        table.name().size() == 1 ? block.scope.table(table.name().get(0)) : Optional.empty();
-    if (common.isPresent() && table.time() == null && table.version() == null) {
+    rejectPartitions(table.partitions());
+    Optional<CommonTable> common = block.scope().table(table.name());
+    if (common.isPresent() && !table.isTimeTravel()) {
       return named(null, table.alias(), common.get().reference());
     }
     Planning planning = queries.planning();
     LogicalPlan rows = targets.containsKey(table) ? targets.get(table) : stored(table);
     return named(
-        planning.qualify(table.name()).namespace(),
+        planning.qualify(table.name().parts()).namespace(),
         table.alias(),
         targets.containsKey(table) || mentionsRowId(planning.text()) ? withRowId(rows) : rows);
   }
@@ -126,10 +137,10 @@ final class FromBinder {
     Planning planning = queries.planning();
     Expression time = table.time() == null ? null : constants().value(table.time());
     Optional<LogicalPlan> view =
-        time == null && table.version() == null
-            ? planning.mysqlView(table.name(), queries::view)
+        !table.isTimeTravel()
+            ? planning.mysqlView(table.name().parts(), queries::view)
             : Optional.empty();
-    return view.orElseGet(() -> planning.relation(table.name(), time, table.version()));
+    return view.orElseGet(() -> planning.relation(table.name().parts(), time, table.version()));
   }
 
   private static boolean mentionsRowId(SqlText text) {
@@ -154,28 +165,17 @@ final class FromBinder {
     }
     aliases.add(alias);
     queries.defaults().add(rows);
-    block.readsUnion |= Subqueries.exposesUnion(rows);
     LogicalPlan locked = Projection.isMerged(rows) ? Projection.unrounded(rows) : rows;
-    for (Query.Lock lock : locks) {
-      if (lock.tables().isEmpty() || lock.tables().stream().anyMatch(alias::equalsIgnoreCase)) {
-        locked =
-            Planning.lock(
-                locked,
-                lock.skipLocked()
-                    ? LockWaitPolicy.SKIP_LOCKED
-                    : lock.timeout() == null
-                        ? LockWaitPolicy.WAIT
-                        : lock.timeout().isZero()
-                            ? LockWaitPolicy.NOWAIT
-                            : LockWaitPolicy.waitAtMost(lock.timeout()));
+    for (LockingClause lock : locks) {
+      if (lock.appliesTo(alias)) {
+        // There are no shared locks, so FOR SHARE means FOR UPDATE.
+        locked = Planning.lock(locked, new LockWaitPolicy(lock.timeout(), lock.skipLocked()));
       }
     }
     LogicalPlan table = SubqueryAlias$.MODULE$.apply(alias, locked);
-    List<Attribute> output = list(table.output());
-    output.stream()
-        .filter(column -> !column.nullable())
-        .forEach(column -> block.notNull.add(column.exprId()));
-    return new Relation(table, FromColumns.of(database, alias, output, list(rows.output())));
+    block.addTable(table);
+    return new Relation(
+        table, FromColumns.of(database, alias, list(table.output()), list(rows.output())));
   }
 
   private Relation join(From.Join join) {
@@ -185,36 +185,25 @@ final class FromBinder {
     if (join.right() instanceof From.Derived derived
         && derived.lateral()
         && join.kind() != From.JoinKind.RIGHT) {
-      block.columns = left.columns();
-      block.clause = Block.Clause.ON;
-      right = derived(derived, block.inner());
-      lateral = new Subqueries(queries, block).lateral(right.plan());
+      block.setColumns(left.columns());
+      block.enter(Clause.ON);
+      right = derived(derived, block.subqueryScope());
+      lateral = new SubqueryBinder(queries, block).lateral(right.plan());
     } else {
       right = reference(join.right());
     }
     boolean inner = join.kind() == From.JoinKind.INNER;
-    block.columns = left.columns().and(right.columns());
-    block.clause = inner ? Block.Clause.ON : Block.Clause.OUTER_ON;
-    List<String> common =
-        join.natural() ? commonNames(left.columns(), right.columns()) : join.using();
+    block.setColumns(left.columns().and(right.columns()));
+    block.enter(inner ? Clause.ON : Clause.OUTER_ON);
+    List<String> common = commonNames(join.criteria(), left.columns(), right.columns());
     Optional<Expression> condition =
-        join.on() != null
-            ? Optional.of(new ExpressionBinder(queries, block).condition(join.on()))
-            : common.stream()
-                .map(
-                    name ->
-                        MySqlFunctions.operator(
-                            "=",
-                            using(left.columns(), name).read(),
-                            using(right.columns(), name).read()))
-                .reduce(And::new);
+        join.criteria() instanceof JoinCriteria.On written
+            ? Optional.of(new ExpressionBinder(queries, block).condition(written.condition()))
+            : equalColumns(common, left.columns(), right.columns());
     Optional<Expression> filter =
         condition.filter(each -> inner && Projection.needsOwnColumn(each));
     Option<Expression> on = Option.apply(filter.isPresent() ? null : condition.orElse(null));
-    JoinType type =
-        inner
-            ? Inner$.MODULE$
-            : join.kind() == From.JoinKind.LEFT ? LeftOuter$.MODULE$ : RightOuter$.MODULE$;
+    JoinType type = joinType(join.kind());
     LogicalPlan joined =
         lateral == null
             ? new Join(left.plan(), right.plan(), type, on, JoinHint.NONE())
@@ -224,7 +213,30 @@ final class FromBinder {
         columnsOf(join.kind(), left.columns(), right.columns(), common));
   }
 
-  private static List<String> commonNames(FromColumns left, FromColumns right) {
+  private static JoinType joinType(From.JoinKind kind) {
+    return switch (kind) {
+      case INNER -> Inner$.MODULE$;
+      case LEFT -> LeftOuter$.MODULE$;
+      case RIGHT -> RightOuter$.MODULE$;
+    };
+  }
+
+  /** {@code USING (a, b)} means {@code left.a = right.a AND left.b = right.b}. */
+  private static Optional<Expression> equalColumns(
+      List<String> names, FromColumns left, FromColumns right) {
+    return names.stream()
+        .map(name -> OperatorCalls.equal(using(left, name).read(), using(right, name).read()))
+        .reduce(And::new);
+  }
+
+  /** Returns the columns that {@code USING} or {@code NATURAL} merges. */
+  private static List<String> commonNames(
+      JoinCriteria criteria, FromColumns left, FromColumns right) {
+    if (criteria instanceof JoinCriteria.Using using) {
+      return using.columns();
+    } else if (!(criteria instanceof JoinCriteria.Natural)) {
+      return List.of();
+    }
     return left.star(List.of()).stream()
         .map(FromColumns.Entry::name)
         .filter(
@@ -235,9 +247,9 @@ final class FromBinder {
   }
 
   private static FromColumns.Entry using(FromColumns side, String name) {
-    FromColumns.Entry column = side.find(List.of(name), "from clause");
+    FromColumns.Entry column = side.find(List.of(name), Clause.FROM);
     if (column == null) {
-      throw FromColumns.unknown(name, "from clause");
+      throw FromColumns.unknown(name, Clause.FROM);
     }
     return column;
   }

@@ -107,7 +107,7 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
    *
    * @param clause for the error if the name is ambiguous
    */
-  Entry find(List<String> name, String clause) {
+  Entry find(List<String> name, Clause clause) {
     Entry found = null;
     for (Entry column : name.size() == 1 ? visible : all) {
       if (column.isNamed(name)) {
@@ -120,12 +120,13 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
     return found;
   }
 
-  static SqlException ambiguous(String name, String clause) {
-    return SqlError.AMBIGUOUS_COLUMN.exception("Column '%s' in %s is ambiguous", name, clause);
+  static SqlException ambiguous(String name, Clause clause) {
+    return SqlError.AMBIGUOUS_COLUMN.exception(
+        "Column '%s' in %s is ambiguous", name, clause.label());
   }
 
-  static SqlException unknown(Object name, String clause) {
-    return SqlError.UNKNOWN_COLUMN.exception("Unknown column '%s' in '%s'", name, clause);
+  static SqlException unknown(Object name, Clause clause) {
+    return SqlError.UNKNOWN_COLUMN.exception("Unknown column '%s' in '%s'", name, clause.label());
   }
 
   /** Returns the columns of {@code *} or of {@code table.*}. */

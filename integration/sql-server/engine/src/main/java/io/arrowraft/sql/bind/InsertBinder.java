@@ -16,8 +16,9 @@ import io.arrowraft.sql.optimize.WritePlan.UpsertArgument;
 import io.arrowraft.sql.optimize.WritePlan.UpsertArgument.Origin;
 import io.arrowraft.sql.optimize.WritePlan.Values;
 import io.arrowraft.sql.optimize.dml.InsertTarget;
-import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.ColumnAssignment;
 import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.InsertStatement;
 import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.table.TableSchema;
@@ -39,42 +40,57 @@ import org.apache.spark.sql.types.DecimalType;
 /** Plans an {@code INSERT} or {@code REPLACE}. */
 final class InsertBinder {
   private final QueryBinder queries;
-  private final DataStatement.Insert insert;
+  private final InsertStatement insert;
   private final InsertTarget target;
   private final TableSchema table;
 
   /** The values that {@code ON DUPLICATE KEY UPDATE} can read, with their places. */
   private final Map<Attribute, UpsertArgument> arguments = new LinkedHashMap<>();
 
-  InsertBinder(QueryBinder queries, DataStatement.Insert insert) {
+  InsertBinder(QueryBinder queries, InsertStatement insert) {
     this.queries = queries;
     this.insert = insert;
-    OnDuplicate action =
-        insert.replace()
-            ? OnDuplicate.REPLACE
-            : !insert.updates().isEmpty()
-                ? OnDuplicate.UPDATE
-                : insert.ignore() ? OnDuplicate.IGNORE : OnDuplicate.FAIL;
+    FromBinder.rejectPartitions(insert.partitions());
     this.target =
         new InsertTarget(
-            queries.planning(), insert.table(), insert.columns(), action, insert.ignore());
+            queries.planning(),
+            insert.table().parts(),
+            insert.columns(),
+            onDuplicate(insert),
+            insert.ignore());
     this.table = target.table();
   }
 
-  WritePlan plan() {
-    if (insert.query() != null) {
-      return fromQuery();
+  private static OnDuplicate onDuplicate(InsertStatement insert) {
+    if (!insert.updates().isEmpty()) {
+      return OnDuplicate.UPDATE;
     }
-    List<Values> rows = insert.rows().stream().map(this::row).toList();
+    return switch (insert.verb()) {
+      case INSERT -> OnDuplicate.FAIL;
+      case INSERT_IGNORE -> OnDuplicate.IGNORE;
+      case REPLACE -> OnDuplicate.REPLACE;
+    };
+  }
+
+  WritePlan plan() {
+    if (insert.source() instanceof InsertStatement.SelectedRows selected) {
+      return fromQuery(selected.query());
+    }
+    InsertStatement.ListedRows listed = (InsertStatement.ListedRows) insert.source();
+    List<Values> rows = listed.rows().stream().map(row -> row(row.values())).toList();
     return target.plan(
-        rows, false, insert.updates().isEmpty() ? null : upsert(rowAlias(), column -> null));
+        rows,
+        false,
+        insert.updates().isEmpty()
+            ? null
+            : upsert(listed.alias().map(this::rowAlias).orElse(FromColumns.NONE), column -> null));
   }
 
   private Values row(List<Expr> row) {
     if (!row.isEmpty() || !insert.columns().isEmpty()) {
       target.requireCount(row.size());
     }
-    ColumnValues values = new ColumnValues(queries, new Block(Scope.EMPTY));
+    ColumnValues values = new ColumnValues(queries, new QueryBlock(Scope.EMPTY));
     List<ColumnInput> inputs =
         IntStream.range(0, row.size())
             .mapToObj(i -> values.insert(table, target.columns().get(i), row.get(i)))
@@ -83,12 +99,12 @@ final class InsertBinder {
   }
 
   /** The updates can read the tables of a query block without groups. */
-  private WritePlan fromQuery() {
+  private WritePlan fromQuery(Query source) {
     Scope scope =
-        insert.query() instanceof Query.With with
-            ? queries.scopeOf(with, Scope.EMPTY)
+        source instanceof Query.With with
+            ? queries.scopeOf(with.clause(), Scope.EMPTY)
             : Scope.EMPTY;
-    Query query = insert.query() instanceof Query.With with ? with.body() : insert.query();
+    Query query = source instanceof Query.With with ? with.body() : source;
     queries.setDestination(query, this::unroundedForNumber);
     FromColumns sourceColumns = FromColumns.NONE;
     LogicalPlan rows;
@@ -99,7 +115,7 @@ final class InsertBinder {
       List<Attribute> carried =
           from.columns().all().stream().map(FromColumns.Entry::value).toList();
       rows = ImplicitOrder.enforce(binder.bind(from, carried));
-      count = binder.block().items.size();
+      count = binder.block().selectList().size();
       List<Attribute> further = list(rows.output()).subList(count, rows.output().size());
       sourceColumns =
           further.isEmpty()
@@ -110,7 +126,7 @@ final class InsertBinder {
       count = rows.output().size();
     }
     target.requireCount(count);
-    ColumnValues values = new ColumnValues(queries, new Block(Scope.EMPTY));
+    ColumnValues values = new ColumnValues(queries, new QueryBlock(Scope.EMPTY));
     List<Attribute> output = list(rows.output());
     List<ColumnInput> inputs =
         IntStream.range(0, count)
@@ -130,7 +146,7 @@ final class InsertBinder {
     return value.dataType() instanceof DecimalType
             && position < target.columns().size()
             && DeclaredType.of(table.columns().get(target.columns().get(position))).isNumber()
-        ? MySqlFunctions.operator("unrounded", value)
+        ? MySqlFunctions.unrounded(value)
         : value;
   }
 
@@ -149,14 +165,12 @@ final class InsertBinder {
             .toList());
   }
 
-  private FromColumns rowAlias() {
-    List<String> names = insert.columnAliases();
-    if (insert.rowAlias() == null) {
-      return FromColumns.NONE;
-    } else if (insert.rowAlias().equalsIgnoreCase(table.name())) {
-      throw FromBinder.duplicateAlias(insert.rowAlias());
+  private FromColumns rowAlias(InsertStatement.RowAlias alias) {
+    List<String> names = alias.columns();
+    if (alias.name().equalsIgnoreCase(table.name())) {
+      throw FromBinder.duplicateAlias(alias.name());
     } else if (names.isEmpty()) {
-      return rowOf(Origin.PROPOSED, insert.rowAlias());
+      return rowOf(Origin.PROPOSED, alias.name());
     } else if (names.size() != target.columns().size()) {
       throw SqlError.COLUMN_LIST_MISMATCH.exception(
           "The row alias names %d columns, but %d are inserted.",
@@ -164,7 +178,7 @@ final class InsertBinder {
     }
     return FromColumns.of(
         null,
-        insert.rowAlias(),
+        alias.name(),
         IntStream.range(0, names.size())
             .mapToObj(i -> argument(Origin.PROPOSED, target.columns().get(i), names.get(i)))
             .toList());
@@ -177,20 +191,20 @@ final class InsertBinder {
    * @param fromSource adds a column of the source's tables to the source's result
    */
   private Upsert upsert(FromColumns others, Function<Attribute, UpsertArgument> fromSource) {
-    Block block = new Block(Scope.EMPTY);
+    QueryBlock block = new QueryBlock(Scope.EMPTY);
     FromColumns existing = rowOf(Origin.EXISTING, table.name());
     Predicate<FromColumns.Entry> isNew = column -> table.column(column.name()).isEmpty();
-    block.columns =
+    block.setColumns(
         existing.and(
             new FromColumns(
                 others.all().stream()
                     .filter(isNew.or(column -> !table.name().equalsIgnoreCase(column.table())))
                     .toList(),
-                others.visible().stream().filter(isNew).toList()));
-    block.proposed = rowOf(Origin.PROPOSED, table.name());
+                others.visible().stream().filter(isNew).toList())));
+    block.setProposedRow(rowOf(Origin.PROPOSED, table.name()));
     ColumnValues values = new ColumnValues(queries, block);
     List<ColumnInput> inputs = new ArrayList<>();
-    for (DataStatement.Assignment assignment : insert.updates()) {
+    for (ColumnAssignment assignment : insert.updates()) {
       ColumnValues.target(existing, assignment.column());
       values.update(table, assignment, inputs, false);
     }

@@ -2,6 +2,7 @@ package io.arrowraft.sql.bind;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.expression.mysql.AggregateCalls;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.PlannedStatement;
@@ -12,12 +13,19 @@ import io.arrowraft.sql.optimize.StatementPlanner;
 import io.arrowraft.sql.parser.StatementParser;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.DeleteStatement;
+import io.arrowraft.sql.parser.tree.query.DoStatement;
 import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.InsertStatement;
 import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.SelectStatement;
+import io.arrowraft.sql.parser.tree.query.TrailingClauses;
+import io.arrowraft.sql.parser.tree.query.UpdateStatement;
 import io.arrowraft.sql.session.SqlMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
@@ -35,34 +43,55 @@ public final class MySqlPlanner implements StatementPlanner {
         planning.hasMode(SqlMode.ERROR_FOR_DIVISION_BY_ZERO),
         planning.hasMode(SqlMode.NO_UNSIGNED_SUBTRACTION));
     QueryBinder queries = new QueryBinder(planning);
-    if (statement instanceof DataStatement.Insert insert) {
+    if (statement instanceof InsertStatement insert) {
       return new InsertBinder(queries, insert).plan();
-    } else if (statement instanceof DataStatement.Change change) {
-      return new ChangeBinder(queries, change).plan();
+    } else if (statement instanceof UpdateStatement update) {
+      return new ChangeBinder(queries, update.search()).plan(update);
+    } else if (statement instanceof DeleteStatement delete) {
+      return new ChangeBinder(queries, delete.search()).plan(delete);
+    } else if (statement instanceof DoStatement discarded) {
+      return planInto(discarded.query(), List.of(), queries);
     }
-    DataStatement.Read read = (DataStatement.Read) statement;
-    queries.setDestination(
-        read.query(), read.into() == null ? Destination.CLIENT : Destination.VARIABLES);
-    LogicalPlan bound =
-        ImplicitOrder.enforce(withFiniteResults(queries.bind(read.query(), Scope.EMPTY)));
-    if (read.into() != null) {
-      bound =
-          QueryBinder.converted(
-              bound, Trees.list(bound.output()).stream().map(MySqlFunctions::forVariable).toList());
-    }
-    QueryPlan rows = queries.optimize(bound).skipping(offset(read.query()));
-    Optional<List<String>> into = Optional.ofNullable(read.into());
-    if (into.filter(names -> !names.isEmpty() && names.size() != rows.columns().size())
-        .isPresent()) {
+    SelectStatement select = (SelectStatement) statement;
+    return select.into().isEmpty()
+        ? planForClient(select.query(), queries)
+        : planInto(select.query(), select.into(), queries);
+  }
+
+  private static PlannedStatement planForClient(Query query, QueryBinder queries) {
+    QueryPlan rows =
+        queries.optimize(bind(query, Destination.CLIENT, queries)).skipping(offset(query));
+    Optional<QueryPlan> total = foundRows(query, queries.planning());
+    return total.isEmpty() ? rows : new SessionQuery(rows, total, Optional.empty());
+  }
+
+  /** Plans {@code SELECT ... INTO variables}, or {@code DO} if there are no variables. */
+  private static PlannedStatement planInto(
+      Query query, List<String> variables, QueryBinder queries) {
+    LogicalPlan bound = bind(query, Destination.VARIABLES, queries);
+    List<Expression> values =
+        Trees.list(bound.output()).stream().map(MySqlFunctions::forVariable).toList();
+    if (!variables.isEmpty() && variables.size() != values.size()) {
       throw SqlError.SET_OPERAND_COLUMNS.exception(
-          "The query has %d columns, but INTO has %d variables.",
-          rows.columns().size(), read.into().size());
+          "The query has %d columns, but INTO has %d variables.", values.size(), variables.size());
     }
-    Optional<QueryPlan> total =
-        Optional.of(read.query())
-            .filter(MySqlPlanner::countsFoundRows)
-            .map(query -> count(withoutLimit(query), new QueryBinder(planning)));
-    return total.isEmpty() && into.isEmpty() ? rows : new SessionQuery(rows, total, into);
+    QueryPlan rows = queries.optimize(QueryBinder.converted(bound, values)).skipping(offset(query));
+    return new SessionQuery(rows, foundRows(query, queries.planning()), Optional.of(variables));
+  }
+
+  private static LogicalPlan bind(Query query, Destination destination, QueryBinder queries) {
+    queries.setDestination(query, destination);
+    return ImplicitOrder.enforce(withFiniteResults(queries.bind(query, Scope.EMPTY)));
+  }
+
+  /**
+   * Returns the second query of {@code SELECT SQL_CALC_FOUND_ROWS ... LIMIT 10}, which counts all
+   * rows.
+   */
+  private static Optional<QueryPlan> foundRows(Query query, Planning planning) {
+    return countsFoundRows(query)
+        ? Optional.of(count(withoutLimit(query), new QueryBinder(planning)))
+        : Optional.empty();
   }
 
   /** Returns whether the first query block has {@code SQL_CALC_FOUND_ROWS}. */
@@ -81,23 +110,23 @@ public final class MySqlPlanner implements StatementPlanner {
     if (query instanceof Query.With with) {
       return offset(with.body());
     } else if (query instanceof Query.Ordered ordered) {
-      return ordered.tail().offset();
+      return ordered.trailing().limit().offset();
     }
-    return query instanceof Query.Select select ? select.tail().offset() : 0;
+    return query instanceof Query.Select select ? select.trailing().limit().offset() : 0;
   }
 
   private static Query withoutLimit(Query query) {
     if (query instanceof Query.With with) {
-      return new Query.With(with.recursive(), with.tables(), withoutLimit(with.body()));
+      return new Query.With(with.clause(), withoutLimit(with.body()));
     } else if (query instanceof Query.Select select) {
-      return select.withTail(Query.Tail.NONE);
+      return select.withTrailing(TrailingClauses.NONE);
     }
     return query instanceof Query.Ordered ordered ? ordered.input() : query;
   }
 
   private static QueryPlan count(Query query, QueryBinder queries) {
     Expression count =
-        MySqlFunctions.aggregate("count", List.of(PlanTrees.literal(1)), false, List.of());
+        AggregateCalls.call("count", List.of(PlanTrees.literal(1)), false, List.of());
     return queries.optimize(
         new Aggregate(
             Trees.seq(List.of()),
@@ -107,8 +136,9 @@ public final class MySqlPlanner implements StatementPlanner {
   }
 
   private static boolean failsOnInvalidValues(DataStatement statement) {
-    return (statement instanceof DataStatement.Insert insert && !insert.ignore())
-        || (statement instanceof DataStatement.Change change && !change.ignore());
+    return (statement instanceof InsertStatement insert && !insert.ignore())
+        || (statement instanceof UpdateStatement update && !update.ignore())
+        || (statement instanceof DeleteStatement delete && !delete.ignore());
   }
 
   /** Infinity propagates, so checking only the results keeps the operators in the stores. */
@@ -130,19 +160,20 @@ public final class MySqlPlanner implements StatementPlanner {
     return (text, planning) -> {
       QueryBinder queries = new QueryBinder(planning);
       queries.stars = stars;
-      if (!(StatementParser.parse(text, text.tokens()) instanceof DataStatement.Read read)
-          || read.into() != null) {
+      if (!(StatementParser.parse(text, text.tokens()) instanceof SelectStatement read)
+          || !read.into().isEmpty()) {
         throw SqlError.SYNTAX.exception("A view needs a query without INTO.");
       }
       return queries.optimize(queries.bind(read.query(), Scope.EMPTY));
     };
   }
 
-  /** Returns a planner of the query that selects one value, whichever tokens it is given. */
-  public static StatementPlanner selecting(Expr value) {
+  /** Returns a planner of the query that selects one value, whichever text it is given. */
+  public static StatementPlanner selecting(Expr value, UnaryOperator<Expression> conversion) {
     return (text, planning) -> {
       QueryBinder queries = new QueryBinder(planning);
-      return queries.optimize(queries.bind(new Query.Values(List.of(List.of(value))), Scope.EMPTY));
+      Expression bound = new ExpressionBinder(queries, new QueryBlock(Scope.EMPTY)).value(value);
+      return queries.optimize(QueryBinder.tableOf(List.of(List.of(conversion.apply(bound)))));
     };
   }
 }

@@ -4,7 +4,7 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
-import java.util.ArrayList;
+import io.arrowraft.sql.optimize.PlanTrees;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -32,7 +32,7 @@ final class Projection {
   private static final int NAME_LENGTH_MAX = 64;
 
   private final LogicalPlan input;
-  private final List<Alias> added = new ArrayList<>();
+  private final ComputedColumns added = new ComputedColumns();
 
   Projection(LogicalPlan input) {
     this.input = input;
@@ -53,9 +53,26 @@ final class Projection {
     return plain.substring(0, Math.min(plain.length(), NAME_LENGTH_MAX));
   }
 
+  /** Finds an equivalent expression, or the same one if it depends on chance. */
+  @SuppressWarnings("ReferenceEquality")
+  static int indexOf(Expression wanted, List<Expression> all) {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i) == wanted
+          || (all.get(i).getClass() == wanted.getClass() && all.get(i).semanticEquals(wanted))) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** Returns a value as an entry of an operator's output. */
+  static NamedExpression named(Expression value) {
+    return value instanceof Attribute column ? column : PlanTrees.alias(value, nameOf(value));
+  }
+
   /** Returns a column that holds a value. */
   Attribute add(Expression value) {
-    return value instanceof Attribute column ? column : Block.register(value, added);
+    return value instanceof Attribute column ? column : added.register(value);
   }
 
   /** Replaces some operands of a function with columns. Sort keys keep their direction. */
@@ -74,7 +91,7 @@ final class Projection {
   }
 
   LogicalPlan plan() {
-    return extend(input, added);
+    return extend(input, added.definitions());
   }
 
   static LogicalPlan extend(LogicalPlan input, List<Alias> columns) {

@@ -3,16 +3,18 @@ package io.arrowraft.sql.bind;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.parser.StatementParser;
-import io.arrowraft.sql.parser.text.Token;
-import io.arrowraft.sql.parser.tree.query.DataStatement;
-import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.LimitClause;
 import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.SelectStatement;
+import io.arrowraft.sql.parser.tree.query.TrailingClauses;
+import io.arrowraft.sql.parser.tree.query.WithClause;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -106,11 +108,15 @@ final class QueryBinder {
   }
 
   void recordStar(Query.Star star, List<FromColumns.Entry> columns) {
-    if (stars != null && star.start() >= 0) {
+    if (stars != null && !star.equals(Query.Star.IMPLICIT)) {
       stars.put(
           star,
           columns.stream()
-              .map(column -> Token.quoteName(column.table()) + "." + Token.quoteName(column.name()))
+              .map(
+                  column ->
+                      SqlQuoting.identifier(column.table())
+                          + "."
+                          + SqlQuoting.identifier(column.name()))
               .collect(Collectors.joining(", ")));
     }
   }
@@ -122,8 +128,8 @@ final class QueryBinder {
     planning = inner;
     stars = null;
     try {
-      DataStatement.Read read =
-          (DataStatement.Read) StatementParser.parse(inner.text(), inner.text().tokens());
+      SelectStatement read =
+          (SelectStatement) StatementParser.parse(inner.text(), inner.text().tokens());
       return asTable(bind(read.query(), Scope.EMPTY), columns);
     } finally {
       planning = outer;
@@ -174,15 +180,14 @@ final class QueryBinder {
 
   /** Returns a plan whose columns are named by their labels. */
   LogicalPlan bind(Query query, Scope scope) {
-
     return nested(
         () -> {
           if (query instanceof Query.Select select) {
             return new SelectBinder(this, select, scope).bind();
           } else if (query instanceof Query.With with) {
-            return bind(with.body(), scopeOf(with, scope));
+            return bind(with.body(), scopeOf(with.clause(), scope));
           } else if (query instanceof Query.Ordered ordered) {
-            return ordered(bind(ordered.input(), scope), ordered.tail(), scope);
+            return ordered(bind(ordered.input(), scope), ordered.trailing(), scope);
           } else if (query instanceof Query.SetOperation set) {
             return combine(
                 set.operator(),
@@ -193,10 +198,10 @@ final class QueryBinder {
         });
   }
 
-  Scope scopeOf(Query.With with, Scope around) {
+  Scope scopeOf(WithClause with, Scope around) {
     Scope scope = around;
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    for (Query.CommonTable table : with.tables()) {
+    for (WithClause.Definition table : with.definitions()) {
       if (!names.add(table.name())) {
         throw FromBinder.duplicateAlias(table.name());
       }
@@ -205,21 +210,26 @@ final class QueryBinder {
     return scope;
   }
 
-  LogicalPlan ordered(LogicalPlan rows, Query.Tail tail, Scope scope) {
+  LogicalPlan ordered(LogicalPlan rows, TrailingClauses trailing, Scope scope) {
     Relation input = new Relation(rows, FromColumns.of(null, null, list(rows.output())));
-    return new SelectBinder(this, Query.Select.all(null, null, tail), scope).bind(input, List.of());
+    return new SelectBinder(this, Query.Select.all(null, null, trailing), scope)
+        .bind(input, List.of());
   }
 
   private LogicalPlan values(Query.Values values, Scope scope) {
-    ExpressionBinder binder = new ExpressionBinder(this, new Block(scope));
-    List<LogicalPlan> rows = new ArrayList<>();
-    for (List<Expr> row : values.rows()) {
+    ExpressionBinder binder = new ExpressionBinder(this, new QueryBlock(scope));
+    return tableOf(values.rows().stream().map(row -> binder.values(row.values())).toList());
+  }
+
+  /** Returns rows whose columns are named {@code column_0}, {@code column_1} and so on. */
+  static LogicalPlan tableOf(List<List<Expression>> rows) {
+    List<LogicalPlan> operands = new ArrayList<>();
+    for (List<Expression> row : rows) {
       List<NamedExpression> columns = new ArrayList<>();
-      row.forEach(
-          value -> columns.add(PlanTrees.alias(binder.value(value), "column_" + columns.size())));
-      rows.add(new Project(seq(columns), new OneRowRelation()));
+      row.forEach(value -> columns.add(PlanTrees.alias(value, "column_" + columns.size())));
+      operands.add(new Project(seq(columns), new OneRowRelation()));
     }
-    return combine(Query.SetOperator.UNION, true, rows);
+    return combine(Query.SetOperator.UNION, /* all= */ true, operands);
   }
 
   /** Applies a set operator to operands, whose columns are first converted to common types. */
@@ -228,7 +238,7 @@ final class QueryBinder {
     if (operator == Query.SetOperator.UNION) {
       LogicalPlan union =
           operands.size() == 1 ? operands.get(0) : new Union(seq(operands), false, false);
-      return all ? union : GroupedRows.distinct(union);
+      return all ? union : Aggregation.distinct(union);
     } else if (operands.size() > DEPTH_MAX) {
       throw Planning.tooComplex("more than " + DEPTH_MAX + " operators are chained");
     } else if (!operands
@@ -328,11 +338,13 @@ final class QueryBinder {
         : named(rows, list(rows.output()), names);
   }
 
-  static LogicalPlan limit(LogicalPlan rows, int offset, int limit) {
-    LogicalPlan rest = offset == 0 ? rows : new Offset(PlanTrees.literal(offset), rows);
-    Expression count = PlanTrees.literal(limit);
-    return limit == Query.Tail.UNLIMITED
-        ? rest
-        : new GlobalLimit(count, new LocalLimit(count, rest));
+  static LogicalPlan limit(LogicalPlan rows, LimitClause limit) {
+    LogicalPlan rest =
+        limit.offset() == 0 ? rows : new Offset(PlanTrees.literal(limit.offset()), rows);
+    if (limit.count().isEmpty()) {
+      return rest;
+    }
+    Expression count = PlanTrees.literal(limit.count().getAsInt());
+    return new GlobalLimit(count, new LocalLimit(count, rest));
   }
 }

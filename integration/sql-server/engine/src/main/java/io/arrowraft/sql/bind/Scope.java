@@ -1,5 +1,6 @@
 package io.arrowraft.sql.bind;
 
+import io.arrowraft.sql.parser.tree.QualifiedName;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,16 +11,19 @@ import java.util.stream.Stream;
  * @param outer the block in whose expression the query is located, or null
  * @param tables the visible {@code WITH} queries, innermost last
  */
-record Scope(Block outer, List<CommonTable> tables) {
+record Scope(QueryBlock outer, List<CommonTable> tables) {
   static final Scope EMPTY = new Scope(null, List.of());
 
   Scope with(CommonTable table) {
     return new Scope(outer, Stream.concat(tables.stream(), Stream.of(table)).toList());
   }
 
-  Optional<CommonTable> table(String name) {
+  Optional<CommonTable> table(QualifiedName name) {
+    if (name.qualifier().isPresent()) {
+      return Optional.empty();
+    }
     return tables.stream()
-        .filter(table -> table.name().equalsIgnoreCase(name))
+        .filter(table -> table.name().equalsIgnoreCase(name.last()))
         .reduce((hidden, inner) -> inner);
   }
 }

@@ -6,19 +6,20 @@ import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import io.arrowraft.sql.catalog.metadata.SystemRelation;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
-import io.arrowraft.sql.expression.value.SqlValue;
-import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.SessionCall;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.From;
+import io.arrowraft.sql.parser.tree.query.LimitClause;
 import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.SortItem;
 import io.arrowraft.sql.session.SqlMode;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.UnaryOperator;
-import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Grouping;
@@ -37,7 +38,7 @@ import scala.Option;
 final class SelectBinder {
   private final QueryBinder queries;
   private final Query.Select select;
-  private final Block block;
+  private final QueryBlock block;
   private final ExpressionBinder binder;
   private final List<SortOrder> order = new ArrayList<>();
   private Expression having;
@@ -45,13 +46,11 @@ final class SelectBinder {
   SelectBinder(QueryBinder queries, Query.Select select, Scope scope) {
     this.queries = queries;
     this.select = select;
-    this.block = new Block(scope);
+    this.block = new QueryBlock(scope, select);
     this.binder = new ExpressionBinder(queries, block);
-    block.namedWindows = select.windows();
-    block.hasGroupBy = !select.groups().isEmpty();
   }
 
-  Block block() {
+  QueryBlock block() {
     return block;
   }
 
@@ -61,7 +60,7 @@ final class SelectBinder {
 
   /** Binds the tables; see {@link FromBinder}. */
   Relation from(Map<From.Table, LogicalPlan> targets) {
-    return new FromBinder(queries, block, select.tail().locks(), targets).bind(select.from());
+    return new FromBinder(queries, block, select.trailing().locks(), targets).bind(select.from());
   }
 
   /**
@@ -70,8 +69,8 @@ final class SelectBinder {
   LogicalPlan selection(Relation from) {
     LogicalPlan rows = where(from);
     bindOrder();
-    if (!block.aggregates.isEmpty() || !block.windows.isEmpty()) {
-      throw SqlError.MISPLACED_AGGREGATE.exception("Invalid use of group function");
+    if (!block.aggregates().isEmpty() || !block.windows().isEmpty()) {
+      throw AggregateBinder.misplaced();
     }
     return limited(sorted(rows));
   }
@@ -83,39 +82,47 @@ final class SelectBinder {
    *     grouped
    */
   LogicalPlan bind(Relation from, List<Attribute> carried) {
-
-    LogicalPlan rows = where(from);
-    ImplicitOrder input = ImplicitOrder.of(rows);
-    block.inputOrder = input.keys();
-    block.columns = select.rollup() ? block.columns.nullable() : block.columns;
-    bindItems();
-    block.clause = Block.Clause.GROUP;
-    select.groups().forEach(key -> block.groups.add(groupingKey(key)));
-    block.clause = Block.Clause.HAVING;
-    having = select.having() == null ? null : binder.condition(select.having());
-    boolean grouped = !block.groups.isEmpty() || !block.aggregates.isEmpty();
+    LogicalPlan filtered = where(from);
+    ImplicitOrder input = ImplicitOrder.of(filtered);
+    block.setInputOrder(input.keys());
+    bindSelectList();
+    bindGroupBy();
+    bindHaving();
+    boolean grouped = block.hasGroupBy() || !block.aggregates().isEmpty();
     bindOrder();
-    if ((!grouped && !block.aggregates.isEmpty())
-        || (having != null && Block.dependsOn(having, block.windows))) {
-      throw SqlError.MISPLACED_AGGREGATE.exception("Invalid use of group function");
+    if (!grouped && !block.aggregates().isEmpty()) {
+      // ORDER BY SUM(a) alone does not group the rows.
+      throw AggregateBinder.misplaced();
     }
-    rows = Windows.plan(block.windows, having(grouped ? group(input.rows()) : rows));
-    if (!select.rollup()
-        && block.items.stream().anyMatch(item -> item.value.exists(Grouping.class::isInstance))) {
+    LogicalPlan rows = having(grouped ? group(input.rows()) : filtered);
+    rows = WindowBinder.plan(block.windows().definitions(), rows);
+    requireRollupForGrouping();
+    return result(rows, grouped || select.distinct() ? List.of() : carried);
+  }
+
+  private void requireRollupForGrouping() {
+    if (!select.groupBy().rollup()
+        && block.selectList().stream()
+            .anyMatch(entry -> entry.value().exists(Grouping.class::isInstance))) {
       throw SqlError.MISPLACED_AGGREGATE.exception("GROUPING requires GROUP BY ... WITH ROLLUP.");
     }
+  }
+
+  /** Adds the operators for {@code DISTINCT}, the select list, the order and the limit. */
+  private LogicalPlan result(LogicalPlan input, List<Attribute> carried) {
     List<Expression> values =
-        new ArrayList<>(block.items.stream().map(Block.Item::result).toList());
-    List<String> labels = new ArrayList<>(block.items.stream().map(item -> item.label).toList());
+        FromColumns.concat(
+            block.selectList().stream().map(SelectedColumn::result).toList(), carried);
+    List<String> labels =
+        FromColumns.concat(
+            block.selectList().stream().map(SelectedColumn::label).toList(),
+            carried.stream().map(Attribute::name).toList());
+    LogicalPlan rows = input;
     if (select.distinct()) {
-      GroupedRows distinct =
-          new GroupedRows(rows, values, List.of(), false, this::rejectUnselected);
-      values.replaceAll(distinct::over);
-      order.replaceAll(key -> (SortOrder) key.mapChildren(distinct::over));
+      Aggregation distinct = Aggregation.groupBy(input, values, this::rejectUnselected);
+      values.replaceAll(distinct::rewrite);
+      order.replaceAll(key -> (SortOrder) key.mapChildren(distinct::rewrite));
       rows = distinct.plan();
-    } else if (!grouped) {
-      values.addAll(carried);
-      carried.forEach(column -> labels.add(column.name()));
     }
     order.replaceAll(SelectBinder::withAllDigits);
     convertForDestination(values);
@@ -135,125 +142,168 @@ final class SelectBinder {
   private void convertForDestination(List<Expression> values) {
     Destination destination = queries.destinationOf(select);
     List<Expression> keys = order.stream().map(SortOrder::child).toList();
-    for (int i = 0; i < block.items.size(); i++) {
+    for (int i = 0; i < block.selectList().size(); i++) {
       Expression value = values.get(i);
       // An item that is also a sort key must remain the same expression to be evaluated only once.
-      if (value.deterministic() || GroupedRows.indexOf(value, keys) < 0) {
+      if (value.deterministic() || Projection.indexOf(value, keys) < 0) {
         values.set(i, destination.convert(i, value));
       }
     }
   }
 
   private LogicalPlan where(Relation from) {
-    block.columns = from.columns();
-    block.clause = Block.Clause.WHERE;
+    block.setColumns(from.columns());
+    block.enter(Clause.WHERE);
     return select.where() == null
         ? from.plan()
         : new Filter(binder.condition(select.where()), from.plan());
   }
 
-  private void bindItems() {
-    block.clause = Block.Clause.SELECT;
+  private void bindSelectList() {
+    block.enter(Clause.SELECT);
+    if (select.groupBy().rollup()) {
+      // A total has NULL for its rolled-up keys.
+      block.setColumns(block.columns().nullable());
+    }
     for (Query.Item item : select.items()) {
-      if (item instanceof Query.Value value) {
-        Expression bound = binder.value(value.value());
-        String label =
-            !value.hasAlias()
-                    && bound instanceof Attribute column
-                    && SystemRelation.hasFixedLabel(column)
-                ? column.name()
-                : value.label();
-        block.items.add(new Block.Item(value.value(), label, bound));
+      if (item instanceof Query.SingleColumn column) {
+        bindColumn(column);
       } else {
-        Query.Star star = (Query.Star) item;
-        List<FromColumns.Entry> columns = block.columns.star(star.qualifier());
-        if (block.scope.outer() == null) {
-          queries.recordStar(star, columns);
-        }
-        for (FromColumns.Entry column : columns) {
-          block.items.add(
-              new Block.Item(new Expr.Name(List.of(column.name())), column.name(), column.read()));
-        }
+        expandStar((Query.Star) item);
       }
     }
   }
 
-  /** In {@code GROUP BY}, a column hides an alias of the same name. */
-  private Expression groupingKey(Expr key) {
-    Block.Item item = itemFor(key);
-    boolean isColumn =
-        key instanceof Expr.Name name
-            && block.columns.visible().stream()
-                    .filter(column -> column.isNamed(name.parts()))
-                    .count()
-                == 1;
-    Expression value = item == null || isColumn ? binder.value(key) : item.value;
-    if (Block.dependsOn(value, block.aggregates) || Block.dependsOn(value, block.windows)) {
-      throw SqlError.MISPLACED_AGGREGATE.exception(
-          "Can't group on '%s'", item == null ? key : item.label);
-    }
-    return value;
+  /** {@code SELECT table_name FROM information_schema.tables} has the label {@code TABLE_NAME}. */
+  private void bindColumn(Query.SingleColumn written) {
+    Expression value = binder.value(written.value());
+    String label =
+        !written.hasAlias()
+                && value instanceof Attribute column
+                && SystemRelation.hasFixedLabel(column)
+            ? column.name()
+            : written.label();
+    block.select(new SelectedColumn(written.value(), label, value));
   }
 
-  /** Returns the item that a key denotes by its position, its label or its text, or null. */
-  private Block.Item itemFor(Expr key) {
-    if (key instanceof Expr.Constant constant
-        && SqlValue.ofLiteral(constant.value()).value() instanceof Integer position
-        && position >= 0) {
-      if (position < 1 || position > block.items.size()) {
-        throw FromColumns.unknown(position, block.clause.label);
+  private void expandStar(Query.Star star) {
+    List<FromColumns.Entry> columns = block.columns().star(star.qualifier());
+    if (block.outer() == null) {
+      queries.recordStar(star, columns);
+    }
+    for (FromColumns.Entry column : columns) {
+      block.select(
+          new SelectedColumn(new Expr.Name(List.of(column.name())), column.name(), column.read()));
+    }
+  }
+
+  /** A column hides an alias: {@code SELECT a % 2 AS a FROM t GROUP BY a} groups by {@code t.a}. */
+  private void bindGroupBy() {
+    block.enter(Clause.GROUP);
+    for (Expr key : select.groupBy().keys()) {
+      Optional<SelectedColumn> entry = entryFor(key);
+      Expression value =
+          entry.isEmpty() || namesOneColumn(key) ? binder.value(key) : entry.get().value();
+      if (block.readsAggregateOrWindow(value)) {
+        throw SqlError.MISPLACED_AGGREGATE.exception(
+            "Can't group on '%s'",
+            entry.map(SelectedColumn::label).orElseGet(() -> Projection.nameOf(value)));
       }
-      return block.items.get(position - 1);
+      block.groupBy(value);
+    }
+  }
+
+  private boolean namesOneColumn(Expr key) {
+    return key instanceof Expr.Name name
+        && block.columns().visible().stream().filter(column -> column.isNamed(name.parts())).count()
+            == 1;
+  }
+
+  /**
+   * Returns the entry of the select list that a key denotes. For {@code SELECT a + 1 AS x}, the key
+   * can be its position {@code 1}, its label {@code x} or its text {@code a + 1}.
+   */
+  private Optional<SelectedColumn> entryFor(Expr key) {
+    OptionalInt position = ExpressionBinder.position(key);
+    if (position.isPresent()) {
+      return Optional.of(
+          ExpressionBinder.atPosition(position.getAsInt(), block.selectList(), block.clause()));
     }
     return key instanceof Expr.Name name
-        ? block.item(name.parts())
-        : block.items.stream().filter(item -> item.written.equals(key)).findFirst().orElse(null);
+        ? new ColumnResolver(block).labeled(name.parts())
+        : block.selectList().stream().filter(entry -> entry.written().equals(key)).findFirst();
   }
 
-  /** In {@code ORDER BY}, an alias hides a column only if it is the whole key. */
-  private void bindOrder() {
-    block.clause = Block.Clause.ORDER;
-    List<Object> keys = new ArrayList<>();
-    for (Query.Order key : select.tail().order()) {
-      Block.Item item = itemFor(key.key());
-      keys.add(item == null ? binder.value(key.key()) : item);
+  /**
+   * Windows are computed after {@code HAVING}, so {@code SELECT RANK() OVER () AS r ... HAVING r =
+   * 1} fails.
+   */
+  private void bindHaving() {
+    if (select.having() == null) {
+      return;
     }
-    // A later key can make an item a computed column.
-    for (Object key : keys) {
-      Expression value = key instanceof Block.Item item ? item.result() : (Expression) key;
-      order.add(
-          ExpressionBinder.sortOrder(value, select.tail().order().get(order.size()).ascending()));
+    block.enter(Clause.HAVING);
+    having = binder.condition(select.having());
+    if (block.windows().areReadBy(having)) {
+      throw AggregateBinder.misplaced();
+    }
+  }
+
+  /**
+   * An alias that is a whole key hides a column: {@code SELECT -a AS a FROM t ORDER BY a} sorts by
+   * {@code -a}.
+   */
+  private void bindOrder() {
+    block.enter(Clause.ORDER);
+    List<SortItem> items = select.trailing().orderBy();
+    // All keys are bound first, because a later one can change the result of an entry.
+    List<SelectedColumn> keys = new ArrayList<>();
+    for (SortItem item : items) {
+      keys.add(entryFor(item.key()).orElseGet(() -> unselected(item.key())));
+    }
+    for (int i = 0; i < items.size(); i++) {
+      order.add(ExpressionBinder.sortOrder(keys.get(i).result(), items.get(i).ascending()));
     }
     order.removeIf(key -> key.child().foldable());
   }
 
+  private SelectedColumn unselected(Expr key) {
+    return new SelectedColumn(key, /* label= */ "", binder.value(key));
+  }
+
+  /** Groups the rows, and rewrites all later clauses to read the groups. */
   private LogicalPlan group(LogicalPlan rows) {
-    GroupedRows groups =
-        new GroupedRows(
-            rows, block.groups, block.aggregates, select.rollup(), this::rejectUngrouped);
+    boolean rollup = select.groupBy().rollup();
+    Aggregation groups =
+        rollup
+            ? Aggregation.withRollup(rows, block.groupingKeys(), this::rejectUngrouped)
+            : Aggregation.groupBy(rows, block.groupingKeys(), this::rejectUngrouped);
+    block.aggregates().definitions().forEach(groups::addAggregate);
+    // A sort key that is an entry of the select list must remain the same object.
     Map<Expression, Expression> rewritten = new IdentityHashMap<>();
-    UnaryOperator<Expression> over = value -> rewritten.computeIfAbsent(value, groups::over);
-    block.items.forEach(item -> item.value = over.apply(item.value));
-    having = having == null ? null : groups.over(having);
-    block.windows.replaceAll(window -> (Alias) window.mapChildren(groups::over));
-    if (block.groups.isEmpty()) {
+    UnaryOperator<Expression> rewriteOnce =
+        value -> rewritten.computeIfAbsent(value, groups::rewrite);
+    block.selectList().forEach(entry -> entry.rewrite(rewriteOnce));
+    having = having == null ? null : groups.rewrite(having);
+    block.windows().rewrite(groups::rewrite);
+    if (!block.hasGroupBy()) {
+      // SELECT COUNT(*) FROM t ORDER BY a has one row, and MySQL accepts its key.
       order.clear();
     }
-    order.replaceAll(key -> (SortOrder) key.mapChildren(over::apply));
-    if (select.rollup() && select.tail().order().isEmpty() && !select.distinct()) {
+    order.replaceAll(key -> (SortOrder) key.mapChildren(rewriteOnce::apply));
+    if (rollup && select.trailing().orderBy().isEmpty() && !select.distinct()) {
       order.addAll(groups.rollupOrder());
     }
     return groups.plan();
   }
 
   private boolean needsGrouping(Attribute column) {
-    return queries.planning().hasMode(SqlMode.ONLY_FULL_GROUP_BY)
-        && !block.anyValues.contains(column.exprId());
+    return queries.planning().hasMode(SqlMode.ONLY_FULL_GROUP_BY) && !block.allowsAnyValue(column);
   }
 
   private void rejectUngrouped(Attribute column) {
     if (needsGrouping(column)) {
-      throw (block.groups.isEmpty() ? SqlError.GROUP_BY_REQUIRED : SqlError.NOT_GROUPED)
+      throw (block.hasGroupBy() ? SqlError.NOT_GROUPED : SqlError.GROUP_BY_REQUIRED)
           .exception(
               "Column '%s' is not in the GROUP BY clause and does not depend on its columns; this is incompatible with sql_mode=only_full_group_by. Group by it, or use ANY_VALUE or an aggregate.",
               column.qualifiedName());
@@ -272,10 +322,7 @@ final class SelectBinder {
     LogicalPlan rows =
         Projection.extend(
             groups,
-            block.items.stream()
-                .filter(item -> item.computed != null)
-                .map(item -> Projection.define(item.computed, item.value))
-                .toList());
+            block.selectList().stream().flatMap(entry -> entry.definition().stream()).toList());
     return having == null ? rows : new Filter(having, rows);
   }
 
@@ -288,13 +335,10 @@ final class SelectBinder {
     List<NamedExpression> columns = new ArrayList<>(list(items.projectList()));
     List<SortOrder> keys = new ArrayList<>();
     for (SortOrder key : order) {
-      int position = GroupedRows.indexOf(key.child(), values);
+      int position = Projection.indexOf(key.child(), values);
       if (position < 0) {
         position = columns.size();
-        columns.add(
-            key.child() instanceof Attribute column
-                ? column
-                : PlanTrees.alias(key.child(), Projection.nameOf(key.child())));
+        columns.add(Projection.named(key.child()));
       }
       keys.add(ExpressionBinder.sortOrder(columns.get(position).toAttribute(), key.isAscending()));
     }
@@ -311,10 +355,7 @@ final class SelectBinder {
   }
 
   private LogicalPlan limited(LogicalPlan rows) {
-    Query.Tail tail = select.tail();
-    boolean keepsAllRows = tail.offset() == 0 && tail.limit() == Query.Tail.UNLIMITED;
-    return keepsAllRows
-        ? rows
-        : QueryBinder.limit(ImplicitOrder.enforce(rows), tail.offset(), tail.limit());
+    LimitClause limit = select.trailing().limit();
+    return limit.keepsAllRows() ? rows : QueryBinder.limit(ImplicitOrder.enforce(rows), limit);
   }
 }

@@ -157,7 +157,8 @@ final class SessionCalls {
 
   /** Fails if the expression of a function would repeat an effect of its arguments. */
   static void requireSingleEffects(String function, List<Expression> arguments, Expression result) {
-    if (effects(result) > arguments.stream().mapToInt(SessionCalls::effects).sum()) {
+    if (arguments.stream().anyMatch(SessionCall::occursIn)
+        && effects(result) > arguments.stream().mapToInt(SessionCalls::effects).sum()) {
       throw SqlError.UNSUPPORTED.exception(
           "The function %s evaluates an argument several times, so that argument cannot update a variable or a lock. Do that in an earlier item of the select list.",
           function);

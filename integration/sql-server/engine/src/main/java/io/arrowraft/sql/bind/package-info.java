@@ -9,9 +9,11 @@
  *   <li>{@link io.arrowraft.sql.bind.MySqlPlanner} parses a statement and passes it to {@code
  *       QueryBinder}, {@code InsertBinder} or {@code ChangeBinder}.
  *   <li>{@code SelectBinder} binds the clauses of one query block, with {@code FromBinder}, {@code
- *       GroupedRows} and {@code Windows}.
- *   <li>{@code ExpressionBinder} looks up names in a {@code Block}, and functions in the package
- *       {@code dialect}. {@code Subqueries} decides between a join and one execution for each row.
+ *       Aggregation} and {@code WindowBinder}.
+ *   <li>{@code ExpressionBinder} and {@code ScalarBinder} bind expressions. They look up names with
+ *       {@code ColumnResolver}, and functions in the package {@code expression.mysql}. A {@code
+ *       QueryBlock} holds the state that the clauses share.
+ *   <li>{@code SubqueryBinder} decides between a join and one execution for each row.
  * </ol>
  *
  * <p>Invariants:

@@ -5,12 +5,26 @@ import io.arrowraft.sql.parser.text.LiteralValue;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.Token.Kind;
 import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.query.CastExpression;
+import io.arrowraft.sql.parser.tree.query.DefaultOfColumn;
 import io.arrowraft.sql.parser.tree.query.Expr;
-import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.ExtractExpression;
+import io.arrowraft.sql.parser.tree.query.FullTextMatch;
+import io.arrowraft.sql.parser.tree.query.FunctionCall;
+import io.arrowraft.sql.parser.tree.query.GroupConcat;
+import io.arrowraft.sql.parser.tree.query.IntervalExpression;
+import io.arrowraft.sql.parser.tree.query.IntervalUnit;
+import io.arrowraft.sql.parser.tree.query.IsNullPredicate;
+import io.arrowraft.sql.parser.tree.query.ProposedValue;
+import io.arrowraft.sql.parser.tree.query.RowConstructor;
+import io.arrowraft.sql.parser.tree.query.SortItem;
+import io.arrowraft.sql.parser.tree.query.TimestampAddExpression;
+import io.arrowraft.sql.parser.tree.query.TimestampDiffExpression;
+import io.arrowraft.sql.parser.tree.query.TrimExpression;
+import io.arrowraft.sql.parser.tree.query.WindowCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /** Parses function calls, including those with keywords among their arguments. */
@@ -58,137 +72,114 @@ final class CallParser {
           "SCHEMA",
           "VALUES");
 
-  private static final Set<String> UNITS =
-      Set.of(
-          "MICROSECOND",
-          "SECOND",
-          "MINUTE",
-          "HOUR",
-          "DAY",
-          "WEEK",
-          "MONTH",
-          "QUARTER",
-          "YEAR",
-          "YEAR_MONTH",
-          "DAY_HOUR",
-          "DAY_MINUTE",
-          "DAY_SECOND",
-          "DAY_MICROSECOND",
-          "HOUR_MINUTE",
-          "HOUR_SECOND",
-          "HOUR_MICROSECOND",
-          "MINUTE_SECOND",
-          "MINUTE_MICROSECOND",
-          "SECOND_MICROSECOND");
-
-  /** The targets of a cast that are Spark's types. MySQL itself has only the first four. */
-  private static final Map<String, String> PLAIN_TYPES =
-      Map.of(
-          "DATE",
-          "date",
-          "DOUBLE",
-          "double",
-          "REAL",
-          "double",
-          "FLOAT",
-          "float",
-          "INT",
-          "int",
-          "INTEGER",
-          "int",
-          "BIGINT",
-          "bigint",
-          "STRING",
-          "string",
-          "TIMESTAMP",
-          "timestamp");
-
-  private static final Set<String> CHARACTER_SETS = Set.of("UTF8", "UTF8MB3", "UTF8MB4");
-
-  private static final int DECIMAL_PRECISION = 10;
-
   private final TokenCursor in;
   private final ExpressionParser values;
   private final QueryParser queries;
+  private final CastTypeParser types;
 
   CallParser(TokenCursor in, ExpressionParser values, QueryParser queries) {
     this.in = in;
     this.values = values;
     this.queries = queries;
+    this.types = new CastTypeParser(in);
   }
 
-  /** Parses a call, an interval or a literal of a date. Returns null if none is next. */
-  Expr call() {
+  /** Returns whether a call, an interval or a literal such as {@code DATE '2024-02-29'} is next. */
+  boolean isNext() {
     Token word = in.peek();
+    boolean canNameFunction = Keywords.isName(word) || RESERVED.contains(word.keyword());
+    return (canNameFunction && in.peek(1).is("("))
+        || NILADIC.contains(word.keyword())
+        || word.is("INTERVAL")
+        || atTemporalLiteral();
+  }
+
+  private boolean atTemporalLiteral() {
+    return in.peek(1).kind() == Kind.STRING
+        && (in.at("DATE") || in.at("TIME") || in.at("TIMESTAMP"));
+  }
+
+  /** Parses what {@link #isNext} has found. */
+  Expr call() {
     if (in.accept("INTERVAL")) {
-      Expr amount = values.expression();
-      return amount instanceof Expr.Row row
-          ? new Expr.Call("interval", row.values())
-          : Expr.operator("interval", amount, unit());
-    } else if (in.peek(1).kind() == Kind.STRING
-        && !in.acceptAny("DATE", "TIME", "TIMESTAMP").isEmpty()) {
-      Expr text = Expr.of(in.string());
-      return new Expr.Call(word.text().toLowerCase(Locale.ROOT), List.of(text));
+      return interval();
+    } else if (in.accept("MATCH")) {
+      return fullTextMatch();
+    } else if (atTemporalLiteral()) {
+      return new Expr.Call(functionName(), List.of(Expr.of(in.string())));
     }
-    String name = word.text().toLowerCase(Locale.ROOT);
-    if (NILADIC.contains(word.keyword()) && !in.peek(1).is("(")) {
-      in.next();
+    String name = functionName();
+    if (!in.accept("(")) {
       return new Expr.Call(name, List.of());
-    } else if (!in.peek(1).is("(")
-        || !(Keywords.isName(word)
-            || RESERVED.contains(word.keyword())
-            || NILADIC.contains(word.keyword()))) {
-      return null;
-    } else if (name.startsWith(Expr.OPERATOR)) {
-      throw SqlError.UNKNOWN_FUNCTION.exception("FUNCTION %s does not exist", name);
     }
-    in.seek(in.position() + 2);
-    Expr.Call call = arguments(name);
+    Expr call = arguments(name);
     in.expect(")");
-    in.accept("FROM", "FIRST", "OVER");
-    in.accept("RESPECT", "NULLS");
-    return in.peek(-1).is("OVER") || in.accept("OVER")
-        ? new Expr.Call(
-            call.name(), call.arguments(), call.distinct(), call.order(), queries.window())
+    return call instanceof FunctionCall function && acceptOver()
+        ? new WindowCall(function, queries.windows().specification())
         : call;
   }
 
-  private Expr.Call arguments(String name) {
+  private String functionName() {
+    return in.next().text().toLowerCase(Locale.ROOT);
+  }
+
+  /** {@code FROM FIRST} and {@code RESPECT NULLS} only state the defaults. */
+  private boolean acceptOver() {
+    return in.accept("OVER")
+        || in.accept("FROM", "FIRST", "OVER")
+        || in.accept("RESPECT", "NULLS", "OVER");
+  }
+
+  /** {@code INTERVAL (a) DAY} is an interval, but {@code INTERVAL (a, 1, 10)} calls a function. */
+  private Expr interval() {
+    Expr amount = values.expression();
+    return amount instanceof RowConstructor row
+        ? new Expr.Call("interval", row.values())
+        : new IntervalExpression(amount, unit());
+  }
+
+  private Expr fullTextMatch() {
+    List<Expr> columns = values.parenthesizedList();
+    in.expect("AGAINST", "(");
+    Expr search = values.arithmetic();
+    if (!in.accept("IN", "BOOLEAN", "MODE")) {
+      in.accept("IN", "NATURAL", "LANGUAGE", "MODE");
+      in.accept("WITH", "QUERY", "EXPANSION");
+    }
+    in.expect(")");
+    return new FullTextMatch(columns, search);
+  }
+
+  /** Parses the text between the parentheses of a call. */
+  private Expr arguments(String name) {
     return switch (name) {
-      case "cast" -> cast(before("AS"));
-      case "convert" -> convert(values.expression());
-      case "char" -> using(new Expr.Call(name, values.expressions()));
-      case "extract" -> new Expr.Call(name, List.of(unit(), after("FROM")));
-      case "timestampadd", "timestampdiff" -> Expr.operator(name, unit(), after(","), after(","));
-      case "get_format" ->
-          new Expr.Call(
-              name,
-              List.of(Expr.of(in.expectAny("DATE", "TIME", "DATETIME", "TIMESTAMP")), after(",")));
+      case "cast" -> cast();
+      case "convert" -> convert();
+      case "char" -> charFunction();
+      case "default" -> new DefaultOfColumn(columnArgument("DEFAULT"));
+      case "values", "value" -> new ProposedValue(columnArgument("VALUES"));
+      case "extract" -> new ExtractExpression(unit(), after("FROM"));
+      case "timestampadd" -> new TimestampAddExpression(unit(), after(","), after(","));
+      case "timestampdiff" -> new TimestampDiffExpression(unit(), after(","), after(","));
+      case "get_format" -> getFormat();
       case "json_value" -> jsonValue();
       case "position" -> new Expr.Call("locate", List.of(values.arithmetic(), after("IN")));
       case "substring", "substr" -> substring();
       case "trim" -> trim();
       case "group_concat" -> groupConcat();
-      case "match" ->
-          throw SqlError.UNSUPPORTED.exception(
-              "Full-text search is not supported. Use LIKE or REGEXP instead of MATCH.");
       default -> ordinary(name);
     };
   }
 
-  private Expr.Call ordinary(String name) {
+  private Expr ordinary(String name) {
     boolean distinct = in.acceptAny("DISTINCT", "ALL").equals("DISTINCT");
     if (name.equals("count") && !distinct && in.accept("*")) {
-      return new Expr.Call(name, List.of(integer(1)));
+      return new Expr.Call(name, List.of(new Expr.Constant(new LiteralValue.Int(1))));
     }
-    return new Expr.Call(
-        name, in.at(")") ? List.of() : values.expressions(), distinct, List.of(), null);
-  }
-
-  private Expr before(String keyword) {
-    Expr value = values.expression();
-    in.expect(keyword);
-    return value;
+    List<Expr> arguments = in.at(")") ? List.of() : values.expressions();
+    return name.equals("isnull") && !distinct && arguments.size() == 1
+        ? new IsNullPredicate(arguments.get(0))
+        : new Expr.Call(name, arguments, distinct);
   }
 
   private Expr after(String keyword) {
@@ -196,154 +187,82 @@ final class CallParser {
     return values.expression();
   }
 
-  private Expr unit() {
-    String unit = in.peek().keyword().replace("SQL_TSI_", "");
-    if (!UNITS.contains(unit)) {
-      throw in.error("expected a unit of time, such as DAY");
+  private Expr.Name columnArgument(String function) {
+    if (values.expression() instanceof Expr.Name column) {
+      return column;
     }
-    in.next();
-    return Expr.of(unit);
+    throw SqlError.SYNTAX.exception("The argument of %s must be a column.", function);
   }
 
-  private static Expr integer(int value) {
-    return new Expr.Constant(new LiteralValue.Int(value));
+  private IntervalUnit unit() {
+    for (IntervalUnit unit : IntervalUnit.values()) {
+      if (in.accept(unit.name()) || in.accept("SQL_TSI_" + unit)) {
+        return unit;
+      }
+    }
+    throw in.error("expected a unit of time, such as DAY");
   }
 
-  private Expr.Call substring() {
+  private Expr cast() {
+    Expr value = values.expression();
+    in.expect("AS");
+    return new CastExpression(value, types.type());
+  }
+
+  /** {@code CONVERT(a, SIGNED)} or {@code CONVERT(a USING utf8mb4)}. */
+  private Expr convert() {
+    Expr value = values.expression();
+    boolean hasType = in.expectAny(",", "USING").equals(",");
+    return new CastExpression(value, hasType ? types.type() : types.characterSet());
+  }
+
+  /** {@code CHAR(77, 121 USING utf8mb4)}. */
+  private Expr charFunction() {
+    Expr bytes = new Expr.Call("char", values.expressions());
+    return in.accept("USING") ? new CastExpression(bytes, types.characterSet()) : bytes;
+  }
+
+  /** {@code GET_FORMAT(DATE, 'ISO')}. */
+  private Expr getFormat() {
+    Expr type = Expr.of(in.expectAny("DATE", "TIME", "DATETIME", "TIMESTAMP"));
+    return new Expr.Call("get_format", List.of(type, after(",")));
+  }
+
+  /** {@code JSON_VALUE(document, '$.id' RETURNING UNSIGNED)}. */
+  private Expr jsonValue() {
+    Expr text = new Expr.Call("json_value", List.of(values.expression(), after(",")));
+    return in.accept("RETURNING") ? new CastExpression(text, types.type()) : text;
+  }
+
+  /** {@code SUBSTRING(s, 2, 3)} or {@code SUBSTRING(s FROM 2 FOR 3)}. */
+  private Expr substring() {
     List<Expr> arguments = new ArrayList<>(List.of(values.expression()));
-    boolean keywords = in.expectAny("FROM", ",").equals("FROM");
+    boolean hasKeywords = in.expectAny("FROM", ",").equals("FROM");
     arguments.add(values.expression());
-    if (in.accept(keywords ? "FOR" : ",")) {
+    if (in.accept(hasKeywords ? "FOR" : ",")) {
       arguments.add(values.expression());
     }
     return new Expr.Call("substring", arguments);
   }
 
-  private Expr.Call trim() {
+  /** {@code TRIM(LEADING ['x'] FROM s)}, {@code TRIM('x' FROM s)} or {@code TRIM(s)}. */
+  private Expr trim() {
     String side = in.acceptAny("BOTH", "LEADING", "TRAILING");
-    Expr first = !side.isEmpty() && in.at("FROM") ? Expr.of(" ") : values.expression();
-    return side.isEmpty() && !in.at("FROM")
-        ? new Expr.Call("trim", List.of(first))
-        : Expr.operator(
-            "trim",
-            after("FROM"),
-            first,
-            Expr.of(!side.equals("TRAILING")),
-            Expr.of(!side.equals("LEADING")));
+    if (!side.isEmpty()) {
+      Expr removed = in.at("FROM") ? Expr.of(" ") : values.expression();
+      return new TrimExpression(TrimExpression.Side.valueOf(side), removed, after("FROM"));
+    }
+    Expr first = values.expression();
+    return in.at("FROM")
+        ? new TrimExpression(TrimExpression.Side.BOTH, first, after("FROM"))
+        : new Expr.Call("trim", List.of(first));
   }
 
-  /** The separator becomes the last argument. A position in the order refers to an argument. */
-  private Expr.Call groupConcat() {
+  private Expr groupConcat() {
     boolean distinct = in.accept("DISTINCT");
     List<Expr> arguments = values.expressions();
-    List<Query.Order> order = new ArrayList<>();
-    for (Query.Order key : queries.order()) {
-      if (key.key() instanceof Expr.Constant constant
-          && constant.value() instanceof LiteralValue.Int number) {
-        int position = (int) number.value();
-        if (position < 1 || position > arguments.size()) {
-          throw SqlError.UNKNOWN_COLUMN.exception(
-              "Unknown column '%d' in 'order clause'", position);
-        }
-        order.add(new Query.Order(arguments.get(position - 1), key.ascending()));
-      } else {
-        order.add(key);
-      }
-    }
-    arguments.add(in.accept("SEPARATOR") ? new Expr.Constant(in.literal()) : Expr.of(","));
-    return new Expr.Call(Expr.OPERATOR + "group_concat", arguments, distinct, order, null);
-  }
-
-  private Expr.Call jsonValue() {
-    Expr.Call text = new Expr.Call("json_value", List.of(values.expression(), after(",")));
-    return in.accept("RETURNING") ? cast(text) : text;
-  }
-
-  private Expr.Call convert(Expr value) {
-    if (in.expectAny(",", "USING").equals(",")) {
-      return cast(value);
-    }
-    return Expr.operator("cast", value, characterSet());
-  }
-
-  private Expr.Call using(Expr.Call value) {
-    if (in.accept("USING", "UTF16")) {
-      return Expr.operator("from_utf16", value);
-    }
-    return in.accept("USING") ? Expr.operator("cast", value, characterSet()) : value;
-  }
-
-  /** Consumes the name of a character set, and returns the type of its strings. */
-  private Expr characterSet() {
-    String name = in.identifierOrString();
-    if (name.equalsIgnoreCase("binary")) {
-      return Expr.of("BINARY");
-    } else if (!CHARACTER_SETS.contains(name.toUpperCase(Locale.ROOT))) {
-      throw SqlError.UNSUPPORTED.exception(
-          "The character set %s is not supported. Use utf8mb4.", name);
-    }
-    return Expr.of("CHAR");
-  }
-
-  private Expr.Call cast(Expr value) {
-    String plain = PLAIN_TYPES.get(in.peek().keyword());
-    if (plain != null) {
-      in.next();
-      in.accept("PRECISION");
-      return castAs(value, plain);
-    } else if (!in.acceptAny("DECIMAL", "DEC").isEmpty()) {
-      return castToDecimal(value);
-    }
-    Expr type =
-        Expr.of(
-            in.expectAny(
-                    "CHAR",
-                    "CHARACTER",
-                    "NCHAR",
-                    "BINARY",
-                    "SIGNED",
-                    "UNSIGNED",
-                    "DATETIME",
-                    "TIME",
-                    "JSON")
-                .replace("CHARACTER", "CHAR"));
-    in.acceptAny("INTEGER", "INT");
-    Expr size = null;
-    if (in.accept("(")) {
-      size = new Expr.Constant(new LiteralValue.Int(in.integer()));
-      in.expect(")");
-    }
-    if (in.accept("CHARSET") || in.accept("CHARACTER", "SET")) {
-      type = characterSet();
-    }
-    return size == null
-        ? Expr.operator("cast", value, type)
-        : Expr.operator("cast", value, type, size);
-  }
-
-  private static Expr.Call castAs(Expr value, String type) {
-    return Expr.operator("cast_as", value, Expr.of(type));
-  }
-
-  private Expr.Call castToDecimal(Expr value) {
-    if (!in.accept("(")) {
-      return castAs(value, "decimal(%d,0)".formatted(DECIMAL_PRECISION));
-    }
-    long precision = in.integer();
-    long scale = in.accept(",") ? in.integer() : 0;
-    in.expect(")");
-    boolean wide = precision > 38;
-    if (precision < 1 || precision > 65 || scale < 0 || scale > (wide ? 30 : precision)) {
-      throw SqlError.UNSUPPORTED.exception(
-          "DECIMAL(%d, %d) is not supported. Use 1 to 65 digits, of which at most 30 are fractional.",
-          precision, scale);
-    }
-    return wide
-        ? Expr.operator(
-            "cast_wide",
-            value,
-            new Expr.Constant(new LiteralValue.Int(precision)),
-            new Expr.Constant(new LiteralValue.Int(scale)))
-        : castAs(value, "decimal(%d,%d)".formatted(precision, scale));
+    List<SortItem> orderBy = queries.trailing().orderBy();
+    LiteralValue separator = in.accept("SEPARATOR") ? in.literal() : new LiteralValue.Text(",");
+    return new GroupConcat(distinct, arguments, orderBy, separator);
   }
 }

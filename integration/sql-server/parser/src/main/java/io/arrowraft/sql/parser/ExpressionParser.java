@@ -5,82 +5,103 @@ import io.arrowraft.sql.parser.text.LiteralValue;
 import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.parser.text.Token.Kind;
 import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.query.ArithmeticExpression;
+import io.arrowraft.sql.parser.tree.query.ArithmeticOperator;
+import io.arrowraft.sql.parser.tree.query.BetweenPredicate;
+import io.arrowraft.sql.parser.tree.query.CastExpression;
+import io.arrowraft.sql.parser.tree.query.CastType;
+import io.arrowraft.sql.parser.tree.query.CollateExpression;
+import io.arrowraft.sql.parser.tree.query.ComparisonOperator;
+import io.arrowraft.sql.parser.tree.query.ComparisonPredicate;
+import io.arrowraft.sql.parser.tree.query.ExistsPredicate;
 import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.InListPredicate;
+import io.arrowraft.sql.parser.tree.query.IsNullPredicate;
+import io.arrowraft.sql.parser.tree.query.LikePredicate;
+import io.arrowraft.sql.parser.tree.query.LogicalExpression;
+import io.arrowraft.sql.parser.tree.query.NotExpression;
+import io.arrowraft.sql.parser.tree.query.QuantifiedComparison;
+import io.arrowraft.sql.parser.tree.query.QuantifiedComparison.Quantifier;
+import io.arrowraft.sql.parser.tree.query.RowConstructor;
+import io.arrowraft.sql.parser.tree.query.SearchedCaseExpression;
+import io.arrowraft.sql.parser.tree.query.SimpleCaseExpression;
+import io.arrowraft.sql.parser.tree.query.SubqueryValue;
+import io.arrowraft.sql.parser.tree.query.TruthPredicate;
+import io.arrowraft.sql.parser.tree.query.UnaryExpression;
+import io.arrowraft.sql.parser.tree.query.VariableAssignment;
+import io.arrowraft.sql.parser.tree.query.WhenClause;
+import io.arrowraft.sql.parser.tree.query.XorExpression;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /** Parses operators. The methods are in ascending order of precedence. */
 final class ExpressionParser {
-  private static final Set<String> COMPARISONS =
-      Set.of("=", "<=>", "<>", "!=", "<", "<=", ">", ">=");
-  private static final Set<String> PREDICATES = Set.of("IN", "BETWEEN", "LIKE", "REGEXP", "RLIKE");
-
-  /** The precedence of the arithmetic and bit operators. */
-  private static final Map<String, Integer> LEVELS =
-      Map.ofEntries(
-          Map.entry("|", 1),
-          Map.entry("&", 2),
-          Map.entry("<<", 3),
-          Map.entry(">>", 3),
-          Map.entry("+", 4),
-          Map.entry("-", 4),
-          Map.entry("*", 5),
-          Map.entry("/", 5),
-          Map.entry("%", 5),
-          Map.entry("MOD", 5),
-          Map.entry("DIV", 5),
-          Map.entry("^", 6));
-
+  private static final Set<String> NEGATABLE_PREDICATES =
+      Set.of("IN", "BETWEEN", "LIKE", "REGEXP", "RLIKE");
   private static final int NESTING_MAX = 100;
 
   private final TokenCursor in;
   private final QueryParser queries;
   private final CallParser calls;
-
   private int nesting;
 
   ExpressionParser(TokenCursor in, QueryParser queries) {
     this.in = in;
     this.queries = queries;
-
     this.calls = new CallParser(in, this, queries);
   }
 
   Expr expression() {
-    return junction(false, this::exclusiveOr, "OR", "||");
+    return chain(LogicalExpression.Operator.OR, "||", this::exclusiveOr);
   }
 
+  /** Parses one or more expressions that are separated by commas. */
   List<Expr> expressions() {
     return in.commaSeparated(this::expression);
   }
 
-  private Expr junction(boolean isAnd, Supplier<Expr> operand, String... symbols) {
+  /** Parses {@code (a, b, ...)}. */
+  List<Expr> parenthesizedList() {
+    in.expect("(");
+    List<Expr> values = expressions();
+    in.expect(")");
+    return values;
+  }
+
+  /** Like {@link #parenthesizedList}, but also accepts {@code ()}. */
+  List<Expr> possiblyEmptyList() {
+    return in.accept("(", ")") ? List.of() : parenthesizedList();
+  }
+
+  private Expr chain(LogicalExpression.Operator operator, String symbol, Supplier<Expr> operand) {
     List<Expr> operands = new ArrayList<>(2);
     do {
       operands.add(operand.get());
-    } while (!in.acceptAny(symbols).isEmpty());
-    return operands.size() == 1 ? operands.get(0) : new Expr.Junction(isAnd, operands);
+    } while (in.accept(operator.name()) || in.accept(symbol));
+    return operands.size() == 1 ? operands.get(0) : new LogicalExpression(operator, operands);
   }
 
   private Expr exclusiveOr() {
-    Expr left = junction(true, this::negation, "AND", "&&");
+    Expr left = conjunction();
     while (in.accept("XOR")) {
-      left = Expr.operator("xor", left, junction(true, this::negation, "AND", "&&"));
+      left = new XorExpression(left, conjunction());
     }
     return left;
   }
 
+  private Expr conjunction() {
+    return chain(LogicalExpression.Operator.AND, "&&", this::negation);
+  }
+
   private Expr negation() {
     return !in.has(SyntaxOption.HIGH_NOT_PRECEDENCE) && in.accept("NOT")
-        ? not(true, nested(this::negation))
+        ? new NotExpression(nested(this::negation))
         : comparison();
   }
 
-  /** Limits the recursion for operators that nest without parentheses. */
+  /** Limits the recursion for operators that nest without parentheses, as in {@code NOT NOT a}. */
   private Expr nested(Supplier<Expr> operand) {
     if (++nesting > NESTING_MAX) {
       throw SqlError.UNSUPPORTED.exception(
@@ -92,108 +113,99 @@ final class ExpressionParser {
     return parsed;
   }
 
-  private static Expr not(boolean negated, Expr operand) {
-    return negated ? Expr.operator("not", operand) : operand;
-  }
-
   private Expr comparison() {
     Expr left = predicate();
     while (true) {
-      if (in.accept("IS")) {
-        boolean negated = in.accept("NOT");
-        String value = in.expectAny("NULL", "UNKNOWN", "TRUE", "FALSE");
-        left =
-            not(
-                negated,
-                value.equals("TRUE") || value.equals("FALSE")
-                    ? Expr.operator(
-                        "<=>", Expr.operator("truth", left), Expr.of(value.equals("TRUE")))
-                    : new Expr.Call("isnull", List.of(left)));
-      } else if (COMPARISONS.contains(in.peek().keyword())) {
-        left = compare(left, in.next().keyword().replace("!=", "<>"));
+      ComparisonOperator operator = InfixOperators.comparison(in.peek());
+      if (operator != null) {
+        in.next();
+        left = comparedWith(left, operator);
+      } else if (in.accept("IS")) {
+        left = in.accept("NOT") ? new NotExpression(isPredicate(left)) : isPredicate(left);
       } else {
         return left;
       }
     }
   }
 
-  private Expr compare(Expr left, String comparison) {
-    String quantifier =
-        queries.startsSubquery(1) && !comparison.equals("<=>")
-            ? in.acceptAny("ALL", "ANY", "SOME")
-            : "";
-    return quantifier.isEmpty()
-        ? Expr.operator(comparison, left, predicate())
-        : new Expr.Quantified(left, comparison, quantifier.equals("ALL"), queries.subquery());
+  private Expr isPredicate(Expr value) {
+    return switch (in.expectAny("NULL", "UNKNOWN", "TRUE", "FALSE")) {
+      case "TRUE" -> new TruthPredicate(value, /* expected= */ true);
+      case "FALSE" -> new TruthPredicate(value, /* expected= */ false);
+      default -> new IsNullPredicate(value);
+    };
+  }
+
+  private Expr comparedWith(Expr left, ComparisonOperator operator) {
+    if (queries.startsSubquery(1) && operator != ComparisonOperator.NULL_SAFE_EQUAL) {
+      if (in.accept("ALL")) {
+        return new QuantifiedComparison(left, operator, Quantifier.ALL, queries.subquery());
+      } else if (in.accept("ANY") || in.accept("SOME")) {
+        return new QuantifiedComparison(left, operator, Quantifier.ANY, queries.subquery());
+      }
+    }
+    return new ComparisonPredicate(operator, left, predicate());
   }
 
   private Expr predicate() {
-    Expr left = arithmetic();
+    Expr value = arithmetic();
     if (in.accept("MEMBER", "OF")) {
       return new Expr.Call(
-          "json_contains", List.of(primary(), new Expr.Call("json_array", List.of(left))));
+          "json_contains", List.of(primary(), new Expr.Call("json_array", List.of(value))));
     }
-    boolean negated = PREDICATES.contains(in.peek(1).keyword()) && in.accept("NOT");
-    if (!PREDICATES.contains(in.peek().keyword())) {
-      return left;
+    boolean negated = NEGATABLE_PREDICATES.contains(in.peek(1).keyword()) && in.accept("NOT");
+    if (!NEGATABLE_PREDICATES.contains(in.peek().keyword())) {
+      return value;
     }
-    return not(
-        negated,
+    Expr predicate =
         switch (in.next().keyword()) {
-          case "IN" -> in(left);
-          case "BETWEEN" -> between(left);
-          case "LIKE" -> like(left);
-          default -> Expr.operator("regexp", left, arithmetic());
-        });
+          case "IN" -> inPredicate(value);
+          case "BETWEEN" -> between(value);
+          case "LIKE" -> like(value);
+          default -> new Expr.Call("regexp_like", List.of(value, arithmetic()));
+        };
+    return negated ? new NotExpression(predicate) : predicate;
   }
 
-  private Expr in(Expr left) {
-    if (queries.startsSubquery(0)) {
-      return new Expr.Quantified(left, "=", false, queries.subquery());
-    }
-    in.expect("(");
-    List<Expr> operands = new ArrayList<>(List.of(left));
-    operands.addAll(expressions());
-    in.expect(")");
-    return new Expr.Call(Expr.OPERATOR + "in", operands);
+  private Expr inPredicate(Expr value) {
+    return queries.startsSubquery(0)
+        ? new QuantifiedComparison(
+            value, ComparisonOperator.EQUAL, Quantifier.ANY, queries.subquery())
+        : new InListPredicate(value, parenthesizedList());
   }
 
   private Expr between(Expr value) {
-    Expr low = arithmetic();
+    Expr min = arithmetic();
     in.expect("AND");
-    return new Expr.Call("between", List.of(value, low, nested(this::predicate)));
+    return new BetweenPredicate(value, min, nested(this::predicate));
   }
 
   private Expr like(Expr value) {
-    // As a cast, BINARY would keep the pattern from selecting a range of a key.
     boolean binary = in.accept("BINARY");
     Expr pattern = concatenation();
-    return Expr.operator(
-        "like",
-        value,
-        pattern,
-        in.accept("ESCAPE")
-            ? concatenation()
-            : Expr.of(in.has(SyntaxOption.NO_BACKSLASH_ESCAPES) ? "" : "\\"),
-        Expr.of(binary));
+    Expr defaultEscape =
+        in.has(SyntaxOption.NO_BACKSLASH_ESCAPES) ? Expr.of("") : LikePredicate.BACKSLASH;
+    Expr escape = in.accept("ESCAPE") ? concatenation() : defaultEscape;
+    return new LikePredicate(value, pattern, escape, binary);
   }
 
   /** Parses an operand of a comparison. */
   Expr arithmetic() {
-    return arithmetic(1);
+    return arithmeticAbove(0);
   }
 
-  private Expr arithmetic(int levelMin) {
+  /** Parses the operators that bind more tightly than a precedence, by precedence climbing. */
+  private Expr arithmeticAbove(int precedence) {
     Expr left = concatenation();
-    for (int level; (level = LEVELS.getOrDefault(in.peek().keyword(), 0)) >= levelMin; ) {
-      String symbol = in.next().keyword();
-      left =
-          Expr.operator(
-              symbol.equals("MOD") ? "%" : symbol.toLowerCase(Locale.ROOT),
-              left,
-              arithmetic(level + 1));
+    while (true) {
+      ArithmeticOperator operator = InfixOperators.arithmetic(in.peek());
+      if (operator == null || InfixOperators.precedence(operator) <= precedence) {
+        return left;
+      }
+      in.next();
+      Expr right = arithmeticAbove(InfixOperators.precedence(operator));
+      left = new ArithmeticExpression(operator, left, right);
     }
-    return left;
   }
 
   private Expr concatenation() {
@@ -204,18 +216,22 @@ final class ExpressionParser {
     return left;
   }
 
+  /**
+   * Parses an operand with its prefix operators, such as {@code -1}, {@code NOW()} or {@code ~(a +
+   * 1)}.
+   */
   Expr unary() {
     if (in.at("-") && in.peek(1).kind() == Kind.NUMBER) {
-      return number();
+      return new Expr.Constant(in.literal());
     } else if (in.has(SyntaxOption.HIGH_NOT_PRECEDENCE) && in.accept("NOT")) {
-      return not(true, nested(this::unary));
+      return new NotExpression(nested(this::unary));
     }
     return switch (in.acceptAny("-", "+", "~", "!", "BINARY")) {
-      case "-" -> Expr.operator("negate", nested(this::unary));
+      case "-" -> new UnaryExpression(UnaryExpression.Operator.NEGATE, nested(this::unary));
       case "+" -> nested(this::unary);
-      case "~" -> Expr.operator("~", nested(this::unary));
-      case "!" -> not(true, nested(this::unary));
-      case "BINARY" -> Expr.operator("cast", nested(this::unary), Expr.of("BINARY"));
+      case "~" -> new UnaryExpression(UnaryExpression.Operator.BIT_NOT, nested(this::unary));
+      case "!" -> new NotExpression(nested(this::unary));
+      case "BINARY" -> new CastExpression(nested(this::unary), CastType.BINARY);
       default -> collated();
     };
   }
@@ -223,54 +239,63 @@ final class ExpressionParser {
   private Expr collated() {
     Expr value = primary();
     while (in.accept("COLLATE")) {
-      value = Expr.operator("collate", value, Expr.of(in.identifierOrString()));
+      value = new CollateExpression(value, in.identifierOrString());
     }
     return value;
   }
 
-  private Expr primary() {
+  /** Parses an operand without any operator. */
+  Expr primary() {
     return switch (in.peek().kind()) {
-      case NUMBER -> number();
-      case STRING, BINARY -> new Expr.Constant(in.literal());
+      case NUMBER, STRING, BINARY -> new Expr.Constant(in.literal());
       case PLACEHOLDER -> new Expr.Placeholder(Integer.parseInt(in.next().text()));
       case PARAMETER -> new Expr.Parameter(Integer.parseInt(in.next().text()));
-      case VARIABLE ->
-          in.peek().text().startsWith("@@")
-              ? new Expr.SystemVariable(in.next().text())
-              : new Expr.Variable(
-                  in.userVariable(), in.accept(":=") ? nested(this::expression) : null);
-      case WORD, QUOTED_NAME -> word();
-      default -> parentheses();
+      case VARIABLE -> variable();
+      case WORD, QUOTED_NAME -> in.peek(1).is(".") ? column() : startingWithWord();
+      case SYMBOL, END -> parentheses();
     };
   }
 
-  private Expr number() {
-    LiteralValue value = in.literal();
-    return value instanceof LiteralValue.WideDecimal wide
-        ? Expr.operator("wide_literal", Expr.of(wide.digits()))
-        : new Expr.Constant(value);
+  private Expr variable() {
+    if (in.peek().text().startsWith("@@")) {
+      return new Expr.SystemVariable(in.next().text());
+    }
+    Expr.Variable variable = new Expr.Variable(in.userVariable());
+    return in.accept(":=") ? new VariableAssignment(variable, nested(this::expression)) : variable;
   }
 
   private Expr parentheses() {
     if (queries.startsSubquery(0)) {
-      return new Expr.Subquery(queries.subquery());
-    }
-    if (!in.accept("(")) {
+      return new SubqueryValue(queries.subquery());
+    } else if (!in.at("(")) {
       throw in.error("expected an expression");
     }
-    List<Expr> values = expressions();
-    in.expect(")");
-    return values.size() == 1 ? values.get(0) : new Expr.Row(values);
+    List<Expr> values = parenthesizedList();
+    return values.size() == 1 ? values.get(0) : new RowConstructor(values);
   }
 
-  private Expr word() {
-    Expr special = in.peek(1).is(".") ? null : keyword();
-    if (special != null) {
-      return special;
-    }
-    if (in.peek().kind() == Kind.WORD && !Keywords.isName(in.peek()) && !in.peek(1).is(".")) {
+  private Expr startingWithWord() {
+    boolean beforeParenthesis = in.peek(1).is("(");
+    if (in.at("NULL") || in.at("TRUE") || in.at("FALSE")) {
+      return new Expr.Constant(in.literal());
+    } else if (in.accept("EXISTS")) {
+      return new ExistsPredicate(queries.subquery());
+    } else if (in.accept("CASE")) {
+      return caseExpression();
+    } else if (beforeParenthesis && in.accept("ROW")) {
+      return new RowConstructor(parenthesizedList());
+    } else if (!beforeParenthesis && in.accept("DEFAULT")) {
+      return new Expr.Default();
+    } else if (calls.isNext()) {
+      return calls.call();
+    } else if (!Keywords.isName(in.peek())) {
       throw in.error("expected an expression; a name that is a reserved word needs backquotes");
     }
+    return column();
+  }
+
+  /** Parses a name, which a JSON path may follow, as in {@code t.document->>'$.city'}. */
+  private Expr column() {
     Expr.Name name = new Expr.Name(in.qualifiedName());
     if (in.at("(")) {
       throw SqlError.UNKNOWN_FUNCTION.exception("FUNCTION %s does not exist", name);
@@ -283,35 +308,23 @@ final class ExpressionParser {
     return arrow.equals("->") ? part : new Expr.Call("json_unquote", List.of(part));
   }
 
-  /** Parses an expression that starts with a keyword or a function's name, or returns null. */
-  private Expr keyword() {
-    if (in.at("NULL") || in.at("TRUE") || in.at("FALSE")) {
-      return new Expr.Constant(in.literal());
-    } else if (in.accept("EXISTS")) {
-      return new Expr.Exists(queries.subquery());
-    } else if (in.accept("CASE")) {
-      return caseExpression();
-    } else if (in.accept("ROW", "(")) {
-      Expr row = new Expr.Row(expressions());
-      in.expect(")");
-      return row;
-    } else if (!in.peek(1).is("(") && in.accept("DEFAULT")) {
-      return new Expr.Default();
-    }
-    return calls.call();
+  private Expr caseExpression() {
+    Expr operand = in.at("WHEN") ? null : expression();
+    List<WhenClause> whenClauses = new ArrayList<>();
+    do {
+      whenClauses.add(whenClause());
+    } while (in.at("WHEN"));
+    Expr otherwise = in.accept("ELSE") ? expression() : new Expr.Constant(LiteralValue.NULL);
+    in.expect("END");
+    return operand == null
+        ? new SearchedCaseExpression(whenClauses, otherwise)
+        : new SimpleCaseExpression(operand, whenClauses, otherwise);
   }
 
-  private Expr caseExpression() {
-    boolean hasOperand = !in.at("WHEN");
-    List<Expr> parts = new ArrayList<>(hasOperand ? List.of(expression()) : List.of());
-    do {
-      in.expect("WHEN");
-      parts.add(expression());
-      in.expect("THEN");
-      parts.add(expression());
-    } while (in.at("WHEN"));
-    parts.add(in.accept("ELSE") ? expression() : new Expr.Constant(LiteralValue.NULL));
-    in.expect("END");
-    return new Expr.Call(Expr.OPERATOR + (hasOperand ? "case_of" : "case"), parts);
+  private WhenClause whenClause() {
+    in.expect("WHEN");
+    Expr operand = expression();
+    in.expect("THEN");
+    return new WhenClause(operand, expression());
   }
 }

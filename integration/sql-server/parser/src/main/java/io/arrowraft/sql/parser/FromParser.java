@@ -3,10 +3,13 @@ package io.arrowraft.sql.parser;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.parser.text.Token.Kind;
 import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.QualifiedName;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.From;
+import io.arrowraft.sql.parser.tree.query.JoinCriteria;
 import io.arrowraft.sql.parser.tree.query.Query;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Parses table references. A comma binds less tightly than {@code JOIN}. */
@@ -34,7 +37,7 @@ final class FromParser {
   }
 
   private static From cross(From left, From right) {
-    return new From.Join(From.JoinKind.INNER, left, right, null, List.of(), false);
+    return new From.Join(From.JoinKind.INNER, left, right, new JoinCriteria.None());
   }
 
   private From reference() {
@@ -64,13 +67,13 @@ final class FromParser {
     in.expectAny("JOIN", "STRAIGHT_JOIN");
     From first = factor();
     if (natural) {
-      return new From.Join(kind, left, first, null, List.of(), true);
+      return new From.Join(kind, left, first, new JoinCriteria.Natural());
     }
     From right = joins(first);
     if (in.at("ON") && !in.peek(1).is("DUPLICATE") && in.accept("ON")) {
-      return new From.Join(kind, left, right, values.expression(), List.of(), false);
+      return new From.Join(kind, left, right, new JoinCriteria.On(values.expression()));
     } else if (in.peek(1).is("(") && in.accept("USING")) {
-      return new From.Join(kind, left, right, null, Keywords.names(in), false);
+      return new From.Join(kind, left, right, new JoinCriteria.Using(Keywords.names(in)));
     } else if (kind != From.JoinKind.INNER) {
       throw in.error("an outer join needs ON or USING");
     }
@@ -82,12 +85,7 @@ final class FromParser {
   private static From crossFirst(From left, From first, From right) {
     return right != first && right instanceof From.Join join
         ? new From.Join(
-            join.kind(),
-            crossFirst(left, first, join.left()),
-            join.right(),
-            join.on(),
-            join.using(),
-            join.natural())
+            join.kind(), crossFirst(left, first, join.left()), join.right(), join.criteria())
         : cross(left, right);
   }
 
@@ -95,34 +93,35 @@ final class FromParser {
     boolean lateral = in.accept("LATERAL");
     if (lateral || queries.startsSubquery(0)) {
       Query query = queries.subquery();
-      String alias = alias(null);
-      if (alias == null) {
-        throw SqlError.ALIAS_REQUIRED.exception("Every derived table must have its own alias");
-      }
+      String alias = requiredAlias();
       return new From.Derived(query, alias, Keywords.names(in), lateral);
     } else if (in.accept("(")) {
       From nested = references();
       in.expect(")");
       return nested;
-    } else if (in.at("JSON_TABLE")) {
-      throw SqlError.UNSUPPORTED.exception(
-          "JSON_TABLE is not supported. Use JSON_EXTRACT, or variant_explode in Spark's dialect.");
+    } else if (in.accept("JSON_TABLE")) {
+      in.parenthesized();
+      return new From.JsonTable(requiredAlias());
     } else if (in.peek().isName() && in.peek(1).is("(")) {
-      String name = in.next().text();
-      in.next();
-      Expr.Call call = new Expr.Call(name, in.at(")") ? List.of() : values.expressions());
-      in.expect(")");
-      return new From.Generated(call, alias(name), Keywords.names(in));
+      String name = in.identifier();
+      return new From.TableFunction(
+          name, values.possiblyEmptyList(), alias().orElse(name), Keywords.names(in));
     }
     return table();
   }
 
+  QualifiedName tableName() {
+    return new QualifiedName(Keywords.qualifiedName(in));
+  }
+
+  /** Parses an optional {@code PARTITION (p0, p1)}. */
+  List<String> partitions() {
+    return in.peek(1).is("(") && in.accept("PARTITION") ? Keywords.names(in) : List.of();
+  }
+
   private From table() {
-    List<String> name = Keywords.qualifiedName(in);
-    if (in.at("PARTITION")) {
-      throw SqlError.UNSUPPORTED.exception(
-          "A table's partitions have no names. Select the rows with WHERE.");
-    }
+    QualifiedName name = tableName();
+    List<String> partitions = partitions();
     String version = null;
     Expr time = null;
     if (in.accept("VERSION", "AS", "OF") || in.accept("FOR", "VERSION", "AS", "OF")) {
@@ -130,16 +129,24 @@ final class FromParser {
     } else if (in.accept("TIMESTAMP", "AS", "OF") || in.accept("FOR", "TIMESTAMP", "AS", "OF")) {
       time = values.arithmetic();
     }
-    From table = new From.Table(name, alias(name.get(name.size() - 1)), version, time);
+    From table = new From.Table(name, alias().orElse(name.last()), partitions, version, time);
     skipIndexHints();
     return table;
   }
 
-  private String alias(String absent) {
+  private String requiredAlias() {
+    return alias()
+        .orElseThrow(
+            () -> SqlError.ALIAS_REQUIRED.exception("Every derived table must have its own alias"));
+  }
+
+  private Optional<String> alias() {
     if (in.at("FULL", "OUTER")) {
       throw in.error("MySQL has no full outer join; combine a left and a right join with UNION");
     }
-    return in.accept("AS") || Keywords.isName(in.peek()) ? Keywords.name(in) : absent;
+    return in.accept("AS") || Keywords.isName(in.peek())
+        ? Optional.of(Keywords.name(in))
+        : Optional.empty();
   }
 
   /** Skips {@code USE INDEX (...)} and its variants, which never change a result. */

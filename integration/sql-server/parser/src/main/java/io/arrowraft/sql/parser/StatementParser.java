@@ -4,12 +4,25 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.TokenCursor;
+import io.arrowraft.sql.parser.tree.QualifiedName;
+import io.arrowraft.sql.parser.tree.query.ColumnAssignment;
 import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.DefaultOfColumn;
+import io.arrowraft.sql.parser.tree.query.DeleteStatement;
+import io.arrowraft.sql.parser.tree.query.DoStatement;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.From;
-import io.arrowraft.sql.parser.tree.query.Query;
+import io.arrowraft.sql.parser.tree.query.InsertStatement;
+import io.arrowraft.sql.parser.tree.query.InsertStatement.Verb;
+import io.arrowraft.sql.parser.tree.query.LimitClause;
+import io.arrowraft.sql.parser.tree.query.RowConstructor;
+import io.arrowraft.sql.parser.tree.query.SearchClauses;
+import io.arrowraft.sql.parser.tree.query.SortItem;
+import io.arrowraft.sql.parser.tree.query.TrailingClauses;
+import io.arrowraft.sql.parser.tree.query.UpdateStatement;
+import io.arrowraft.sql.parser.tree.query.WithClause;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
 
 /** Parses a query, an {@code INSERT}, a {@code REPLACE}, an {@code UPDATE} or a {@code DELETE}. */
 public final class StatementParser {
@@ -52,93 +65,110 @@ public final class StatementParser {
     } else if (in.at("INSERT") || in.at("REPLACE")) {
       return insert();
     } else if (in.accept("DO")) {
-      return new DataStatement.Read(queries.select(), List.of());
+      return new DoStatement(queries.select());
     }
-    UnaryOperator<Query> with = queries.with();
-    return in.at("UPDATE") || in.at("DELETE") ? change(with) : read(with);
+    WithClause with = queries.with();
+    if (in.accept("UPDATE")) {
+      return update(with);
+    }
+    return in.accept("DELETE") ? delete(with) : queries.statement(with);
   }
 
-  private DataStatement read(UnaryOperator<Query> with) {
-    queries.allowInto();
-    Query query = with.apply(queries.queryWithoutWith());
-    return new DataStatement.Read(query, queries.targets());
-  }
-
-  private DataStatement insert() {
-    boolean replace = in.next().is("REPLACE");
-    in.acceptAny("LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED");
-    boolean ignore = !replace && in.accept("IGNORE");
+  private InsertStatement insert() {
+    Verb verb = insertVerb();
     in.accept("INTO");
-    List<String> table = Keywords.qualifiedName(in);
-    List<String> columns = List.of();
-    if (!queries.startsSubquery(0) && !in.accept("(", ")") && in.accept("(")) {
-      columns = in.commaSeparated(() -> column().last());
-      in.expect(")");
-    }
-    List<List<Expr>> rows = List.of();
-    if (!in.acceptAny("VALUES", "VALUE").isEmpty()) {
-      rows = in.commaSeparated(this::row);
+    QualifiedName table = queries.tables().tableName();
+    List<String> partitions = queries.tables().partitions();
+    List<String> columns = insertedColumns();
+    InsertStatement.Source source;
+    if (in.accept("VALUES") || in.accept("VALUE")) {
+      source = new InsertStatement.ListedRows(in.commaSeparated(this::row), rowAlias());
     } else if (columns.isEmpty() && in.accept("SET")) {
-      List<DataStatement.Assignment> assignments = assignments();
-      columns = assignments.stream().map(each -> each.column().last()).toList();
-      rows = List.of(assignments.stream().map(DataStatement.Assignment::value).toList());
+      List<ColumnAssignment> assignments = assignments();
+      columns = assignments.stream().map(assignment -> assignment.column().last()).toList();
+      List<Expr> values = assignments.stream().map(ColumnAssignment::value).toList();
+      source = new InsertStatement.ListedRows(List.of(new RowConstructor(values)), rowAlias());
+    } else {
+      source = new InsertStatement.SelectedRows(queries.query());
     }
-    Query query = rows.isEmpty() ? queries.query() : null;
-    String rowAlias = query == null && in.accept("AS") ? Keywords.name(in) : null;
-    List<String> columnAliases = rowAlias == null ? List.of() : Keywords.names(in);
-    List<DataStatement.Assignment> updates =
-        !replace && in.accept("ON", "DUPLICATE", "KEY", "UPDATE") ? assignments() : List.of();
-    return new DataStatement.Insert(
-        replace, ignore, table, columns, rows, query, rowAlias, columnAliases, updates);
+    boolean isUpsert = verb != Verb.REPLACE && in.accept("ON", "DUPLICATE", "KEY", "UPDATE");
+    return new InsertStatement(
+        verb, table, partitions, columns, source, isUpsert ? assignments() : List.of());
   }
 
-  private List<Expr> row() {
-    in.accept("ROW");
-    in.expect("(");
-    List<Expr> values = in.at(")") ? List.of() : queries.values().expressions();
+  private Verb insertVerb() {
+    Verb verb = Verb.valueOf(in.expectAny("INSERT", "REPLACE"));
+    in.acceptAny("LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED");
+    return verb == Verb.INSERT && in.accept("IGNORE") ? Verb.INSERT_IGNORE : verb;
+  }
+
+  private List<String> insertedColumns() {
+    if (queries.startsSubquery(0) || in.accept("(", ")") || !in.accept("(")) {
+      return List.of();
+    }
+    List<String> columns = in.commaSeparated(() -> column().last());
     in.expect(")");
-    return values;
+    return columns;
+  }
+
+  private RowConstructor row() {
+    in.accept("ROW");
+    return new RowConstructor(queries.values().possiblyEmptyList());
+  }
+
+  private Optional<InsertStatement.RowAlias> rowAlias() {
+    return in.accept("AS")
+        ? Optional.of(new InsertStatement.RowAlias(Keywords.name(in), Keywords.names(in)))
+        : Optional.empty();
   }
 
   private Expr.Name column() {
     return new Expr.Name(Keywords.qualifiedName(in));
   }
 
-  private List<DataStatement.Assignment> assignments() {
-    return in.commaSeparated(
-        () -> {
-          Expr.Name column = column();
-          in.expectAny("=", ":=");
-          Expr value = queries.values().expression();
-          boolean ownDefault = value.equals(new Expr.Call("default", List.of(column)));
-          return new DataStatement.Assignment(column, ownDefault ? new Expr.Default() : value);
-        });
+  private List<ColumnAssignment> assignments() {
+    return in.commaSeparated(this::assignment);
   }
 
-  private DataStatement change(UnaryOperator<Query> with) {
-    boolean update = in.next().is("UPDATE");
+  /** {@code a = DEFAULT(a)} is {@code a = DEFAULT}. */
+  private ColumnAssignment assignment() {
+    Expr.Name column = column();
+    in.expectAny("=", ":=");
+    Expr value = queries.values().expression();
+    boolean isOwnDefault = value.equals(new DefaultOfColumn(column));
+    return new ColumnAssignment(column, isOwnDefault ? new Expr.Default() : value);
+  }
+
+  private UpdateStatement update(WithClause with) {
     in.accept("LOW_PRIORITY");
-    if (!update) {
-      in.accept("QUICK");
-    }
     boolean ignore = in.accept("IGNORE");
-    List<List<String>> deleted = update ? List.of() : deletedTables();
-    From from = queries.tables().references();
-    List<DataStatement.Assignment> assignments = List.of();
-    if (update) {
-      in.expect("SET");
-      assignments = assignments();
-    } else if (deleted.isEmpty() && from instanceof From.Join) {
+    From tables = queries.tables().references();
+    in.expect("SET");
+    List<ColumnAssignment> assignments = assignments();
+    return new UpdateStatement(ignore, search(with, tables), assignments);
+  }
+
+  private DeleteStatement delete(WithClause with) {
+    in.accept("LOW_PRIORITY");
+    in.accept("QUICK");
+    boolean ignore = in.accept("IGNORE");
+    List<QualifiedName> targets = deletedTables();
+    From tables = queries.tables().references();
+    if (targets.isEmpty() && tables instanceof From.Join) {
       throw in.error("a DELETE with a join must list its targets, as in DELETE a FROM a JOIN b");
     }
+    return new DeleteStatement(ignore, targets, search(with, tables));
+  }
+
+  private SearchClauses search(WithClause with, From tables) {
     Expr where = queries.condition("WHERE");
-    Query.Tail tail = queries.limit(queries.order(), /* withOffset= */ false);
-    return new DataStatement.Change(
-        ignore, with.apply(Query.Select.all(from, where, tail)), deleted, assignments);
+    List<SortItem> orderBy = queries.trailing().orderBy();
+    LimitClause limit = queries.trailing().limitWithoutOffset();
+    return new SearchClauses(with, tables, where, new TrailingClauses(orderBy, limit, List.of()));
   }
 
   /** Reads up to the table references of a {@code DELETE}. */
-  private List<List<String>> deletedTables() {
+  private List<QualifiedName> deletedTables() {
     boolean fromFirst = in.accept("FROM");
     int ahead = 0;
     while (in.peek(ahead + 1).is(".") || in.peek(ahead + 1).is(",")) {
@@ -147,10 +177,10 @@ public final class StatementParser {
     if (fromFirst && !in.peek(ahead + 1).is("USING")) {
       return List.of();
     }
-    List<List<String>> names =
+    List<QualifiedName> names =
         in.commaSeparated(
             () -> {
-              List<String> name = Keywords.qualifiedName(in);
+              QualifiedName name = queries.tables().tableName();
               in.accept(".", "*");
               return name;
             });

@@ -48,7 +48,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.internal.SQLConf;
 
@@ -138,8 +140,14 @@ sealed class SchemaExecutor permits DetachedExecutor {
 
   /** Computes an expression of MySQL's dialect whose value must always be the same. */
   SqlValue evaluate(Expr constant) {
+    return evaluate(constant, UnaryOperator.identity());
+  }
+
+  /** Like {@link #evaluate(Expr)}, but first converts the bound expression. */
+  SqlValue evaluate(Expr constant, UnaryOperator<Expression> conversion) {
     QueryPlan plan =
-        planner.planAsWritten(SqlText.parse(""), MySqlPlanner.selecting(constant), context);
+        planner.planAsWritten(
+            SqlText.parse(""), MySqlPlanner.selecting(constant, conversion), context);
     if (!plan.resolved().deterministic()
         || PlanTrees.expressions(plan.optimized()).stream()
             .anyMatch(ParameterSlot.class::isInstance)) {

@@ -6,7 +6,9 @@ import static io.arrowraft.table.RowExpression.call;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.value.SqlValue;
+import io.arrowraft.sql.parser.text.LiteralValue;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
@@ -38,11 +40,6 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
     return List.of(DataType.DATE, DataType.TIMESTAMP, DataType.TIMESTAMP_NTZ).contains(type);
   }
 
-  /** Returns the expression that converts a value as an assignment to a column does. */
-  static Expr assignment(Expr value, DataType type) {
-    return Expr.operator("assign", value, Expr.of(SparkTypes.toSpark(type).json()));
-  }
-
   /** Returns a value as the Java type that a schema stores, or null. */
   static Object javaValue(SqlValue value) {
     return value.value() == null
@@ -53,10 +50,14 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
 
   /** Computes an expression without columns, as a query does. */
   RowExpression constant(Expr written) {
-    SqlValue value =
-        written instanceof Expr.Constant literal
-            ? SqlValue.ofLiteral(literal.value())
-            : schemas.evaluate(written);
+    if (written instanceof Expr.Constant literal
+        && !(literal.value() instanceof LiteralValue.WideDecimal)) {
+      return constant(SqlValue.ofLiteral(literal.value()));
+    }
+    return constant(schemas.evaluate(written));
+  }
+
+  private static RowExpression constant(SqlValue value) {
     return value.value() == null
         ? NULL
         : new Constant(
@@ -72,7 +73,9 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
       return value;
     } else if (value instanceof Constant constant
         && constant.value().orElse(null) instanceof String text) {
-      return constant(assignment(Expr.of(text), type));
+      return constant(
+          schemas.evaluate(
+              Expr.of(text), string -> MySqlFunctions.assign(string, SparkTypes.toSpark(type))));
     }
     return value.cast(type);
   }
@@ -85,6 +88,12 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
     return type.equals(DataType.BOOLEAN) || value.equals(NULL)
         ? as(value, DataType.INTEGER)
         : as(digits(value), DataType.DOUBLE);
+  }
+
+  /** Like {@link #number}, but integers compute in 64 bits. */
+  RowExpression widenedNumber(RowExpression value) {
+    RowExpression number = number(value);
+    return type(number).isInteger() ? as(number, DataType.BIGINT) : number;
   }
 
   /** Returns whether a value is a column with some declared type, or a choice that has one. */

@@ -4,7 +4,14 @@ import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 import static io.arrowraft.sql.command.ddl.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
+import io.arrowraft.sql.parser.tree.query.ArithmeticExpression;
+import io.arrowraft.sql.parser.tree.query.ArithmeticOperator;
+import io.arrowraft.sql.parser.tree.query.ComparisonOperator;
+import io.arrowraft.sql.parser.tree.query.ComparisonPredicate;
 import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.IntervalExpression;
+import io.arrowraft.sql.parser.tree.query.SearchedCaseExpression;
+import io.arrowraft.sql.parser.tree.query.WhenClause;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.RowOperator;
@@ -24,33 +31,43 @@ record StoredFunctions(
       Pattern.compile("\\$(\\.[\\p{L}_$][\\p{L}\\d_$]*|\\.\"[^\"\\\\]*\"|\\[\\d+])*");
   private static final Pattern DATE_FORMAT = Pattern.compile("(%[Yymd][-/. ]*)+");
 
+  /** The type to which a function converts an argument. */
+  private enum Operand {
+    NUMBER,
+    INTEGER,
+    TEXT,
+    TEXT_OR_BYTES,
+    DATE,
+    JSON,
+    ANY
+  }
+
   RowExpression translate() {
     return switch (name) {
-      case "isnull" -> apply(RowOperator.IS_NULL, "*");
-      case "if" -> expressions.choice(exactly(3));
+      case "if" -> ifElse(exactly(3).get(0), arguments.get(1), arguments.get(2));
       case "coalesce", "ifnull" -> new RowExpression.Call(RowOperator.COALESCE, branches());
       case "nullif" ->
-          call(
-              RowOperator.CASE,
-              expressions.compare(RowOperator.EQUAL, exactly(2)),
-              to.as(StoredConversions.NULL, type(get(0))),
+          nullIf(
+              asOperator(
+                  new ComparisonPredicate(
+                      ComparisonOperator.EQUAL, exactly(2).get(0), arguments.get(1))),
               get(0));
       case "greatest", "least" ->
           nullIf(
               MySqlExpressions.combine(
                   RowOperator.OR, expressions.values(arguments, RowExpression::isNull)),
               new RowExpression.Call(sameName(), branches()));
-      case "mod" -> expressions.arithmetic("%", exactly(2).get(0), arguments.get(1));
-      case "abs", "floor", "ceil" -> apply(sameName(), "n");
-      case "ceiling" -> apply(RowOperator.CEIL, "n");
+      case "mod" -> arithmetic(ArithmeticOperator.REMAINDER);
+      case "abs", "floor", "ceil" -> apply(sameName(), Operand.NUMBER);
+      case "ceiling" -> apply(RowOperator.CEIL, Operand.NUMBER);
       case "round" ->
           to.rounded(get(0), arguments.size() == 1 ? 0 : constant(last(2), Integer.class));
-      case "sqrt" -> nullIf(to.number(get(0)).lessThan(0), apply(RowOperator.SQRT, "n"));
+      case "sqrt" -> nullIf(to.number(get(0)).lessThan(0), apply(RowOperator.SQRT, Operand.NUMBER));
       case "pow", "power" -> {
         require(constant(1, Integer.class) >= 0, "Pass an exponent that is not negative.");
-        yield apply(RowOperator.POWER, "n");
+        yield apply(RowOperator.POWER, Operand.NUMBER);
       }
-      case "uuid" -> apply(RowOperator.UUID, "");
+      case "uuid" -> apply(RowOperator.UUID);
       default -> stringFunction();
     };
   }
@@ -58,13 +75,13 @@ record StoredFunctions(
   private RowExpression stringFunction() {
     return switch (name) {
       case "concat", "concat_ws", "trim", "ltrim", "rtrim", "replace", "instr" ->
-          apply(sameName(), "s");
-      case "lower", "lcase" -> apply(RowOperator.SIMPLE_LOWER, "s");
-      case "upper", "ucase" -> apply(RowOperator.SIMPLE_UPPER, "s");
-      case "char_length", "character_length" -> apply(RowOperator.LENGTH, "b");
-      case "length", "octet_length" -> apply(RowOperator.OCTET_LENGTH, "b");
-      case "md5", "sha2" -> apply(sameName(), "b*");
-      case "substring_index" -> apply(sameName(), "ssi");
+          apply(sameName(), Operand.TEXT);
+      case "lower", "lcase" -> apply(RowOperator.SIMPLE_LOWER, Operand.TEXT);
+      case "upper", "ucase" -> apply(RowOperator.SIMPLE_UPPER, Operand.TEXT);
+      case "char_length", "character_length" -> apply(RowOperator.LENGTH, Operand.TEXT_OR_BYTES);
+      case "length", "octet_length" -> apply(RowOperator.OCTET_LENGTH, Operand.TEXT_OR_BYTES);
+      case "md5", "sha2" -> apply(sameName(), Operand.TEXT_OR_BYTES, Operand.ANY);
+      case "substring_index" -> apply(sameName(), Operand.TEXT, Operand.TEXT, Operand.INTEGER);
       case "locate" -> call(RowOperator.INSTR, text(last(2)), text(0));
       case "left" -> call(RowOperator.SUBSTRING, text(0), 1, integer(last(2)));
       case "right" -> {
@@ -74,13 +91,14 @@ record StoredFunctions(
       case "substring", "substr", "mid" -> substring();
       case "lpad", "rpad" -> {
         require(!constant(2, String.class).isEmpty(), "Pass a padding that is not empty.");
-        yield nullIf(integer(1).lessThan(0), apply(sameName(), "sis"));
+        yield nullIf(
+            integer(1).lessThan(0), apply(sameName(), Operand.TEXT, Operand.INTEGER, Operand.TEXT));
       }
-      case "regexp", "regexp_like" -> {
+      case "regexp_like" -> {
         require(
             !ICU_SYNTAX.matcher(constant(1, String.class)).find(),
             "List the characters, as in [0-9] or [a-zA-Z], instead of using a class or (?i).");
-        yield apply(RowOperator.RLIKE, "s");
+        yield apply(RowOperator.RLIKE, Operand.TEXT);
       }
       default -> dateFunction();
     };
@@ -88,7 +106,8 @@ record StoredFunctions(
 
   /** The result is empty if the position is 0, or before the start of the string. */
   private RowExpression substring() {
-    List<RowExpression> parts = new ArrayList<>(apply(RowOperator.SUBSTRING, "si").operands());
+    List<RowExpression> parts =
+        new ArrayList<>(apply(RowOperator.SUBSTRING, Operand.TEXT, Operand.INTEGER).operands());
     RowExpression position = integer(1);
     if (!(position instanceof RowExpression.Constant constant
         && constant.value().orElse(null) instanceof Integer start
@@ -107,25 +126,16 @@ record StoredFunctions(
 
   private RowExpression dateFunction() {
     return switch (name) {
-      case "year", "quarter", "month", "day", "hour", "minute", "second" -> apply(sameName(), "d");
-      case "dayofmonth" -> apply(RowOperator.DAY, "d");
-      case "dayofweek" -> apply(RowOperator.DAY_OF_WEEK, "d");
-      case "dayofyear" -> apply(RowOperator.DAY_OF_YEAR, "d");
-      case "weekofyear" -> apply(RowOperator.WEEK_OF_YEAR, "d");
-      case "datediff" -> apply(RowOperator.DATE_DIFF, "d");
-      case "extract" ->
-          new StoredFunctions(
-                  expressions, to, MySqlText.word(arguments.get(0)), arguments.subList(1, 2))
-              .translate();
+      case "year", "quarter", "month", "day", "hour", "minute", "second" ->
+          apply(sameName(), Operand.DATE);
+      case "dayofmonth" -> apply(RowOperator.DAY, Operand.DATE);
+      case "dayofweek" -> apply(RowOperator.DAY_OF_WEEK, Operand.DATE);
+      case "dayofyear" -> apply(RowOperator.DAY_OF_YEAR, Operand.DATE);
+      case "weekofyear" -> apply(RowOperator.WEEK_OF_YEAR, Operand.DATE);
+      case "datediff" -> apply(RowOperator.DATE_DIFF, Operand.DATE);
       case "date" -> to.as(to.temporal(get(last(1))), DataType.DATE);
-      case "date_add", "date_sub" -> {
-        require(
-            exactly(2).get(1) instanceof Expr.Call call
-                && call.name().equals(Expr.OPERATOR + "interval"),
-            "Pass an INTERVAL.");
-        yield expressions.arithmetic(
-            name.equals("date_add") ? "+" : "-", arguments.get(0), arguments.get(1));
-      }
+      case "date_add" -> shifted(ArithmeticOperator.ADD);
+      case "date_sub" -> shifted(ArithmeticOperator.SUBTRACT);
       case "date_format" -> {
         String format = constant(last(2), String.class);
         require(DATE_FORMAT.matcher(format).matches(), "Use only %Y, %y, %m, %d and punctuation.");
@@ -138,22 +148,22 @@ record StoredFunctions(
                 .replace("%m", "MM")
                 .replace("%d", "dd"));
       }
-      case "curdate", "current_date" -> apply(RowOperator.CURRENT_DATE, "");
+      case "curdate", "current_date" -> apply(RowOperator.CURRENT_DATE);
       case "unix_timestamp" ->
           arguments.isEmpty()
               ? call(RowOperator.UNIX_TIMESTAMP, RowExpression.currentTimestamp())
-              : apply(sameName(), "d");
+              : apply(sameName(), Operand.DATE);
       default -> jsonFunction();
     };
   }
 
   private RowExpression jsonFunction() {
     return switch (name) {
-      case "json_valid" -> apply(RowOperator.JSON_VALID, "s");
-      case "json_type", "json_length" -> apply(sameName(), "j");
+      case "json_valid" -> apply(RowOperator.JSON_VALID, Operand.TEXT);
+      case "json_type", "json_length" -> apply(sameName(), Operand.JSON);
       case "json_unquote" -> {
         require(type(get(0)).equals(DataType.VARIANT), "Pass a JSON value.");
-        yield apply(sameName(), "j");
+        yield apply(sameName(), Operand.JSON);
       }
       case "json_extract" -> {
         String path = constant(last(2), String.class);
@@ -162,8 +172,27 @@ record StoredFunctions(
         yield call(
             RowOperator.JSON_EXTRACT, to.json(get(0)), path.replaceAll("\\.(\"[^\"]*\")", "[$1]"));
       }
-      default -> throw unsupported("the function or operator " + name);
+      default -> throw unsupported("the function " + name);
     };
+  }
+
+  /** Translates the operator for which this function is another spelling. */
+  private RowExpression asOperator(Expr equivalent) {
+    return equivalent.accept(new StoredOperators(expressions, to));
+  }
+
+  private RowExpression ifElse(Expr condition, Expr result, Expr otherwise) {
+    return asOperator(
+        new SearchedCaseExpression(List.of(new WhenClause(condition, result)), otherwise));
+  }
+
+  private RowExpression arithmetic(ArithmeticOperator operator) {
+    return asOperator(new ArithmeticExpression(operator, exactly(2).get(0), arguments.get(1)));
+  }
+
+  private RowExpression shifted(ArithmeticOperator operator) {
+    require(exactly(2).get(1) instanceof IntervalExpression, "Pass an INTERVAL.");
+    return arithmetic(operator);
   }
 
   private RowOperator sameName() {
@@ -173,21 +202,22 @@ record StoredFunctions(
   /**
    * Applies an operator to all arguments.
    *
-   * @param kinds a letter for the conversion of each argument, of which the last one repeats
+   * @param kinds the conversion of each argument, of which the last one repeats
    */
-  private RowExpression apply(RowOperator operator, String kinds) {
+  private RowExpression apply(RowOperator operator, Operand... kinds) {
     List<RowExpression> operands = new ArrayList<>();
-    for (Expr argument : kinds.isEmpty() ? exactly(0) : arguments) {
+    for (Expr argument : kinds.length == 0 ? exactly(0) : arguments) {
       RowExpression value = expressions.value(argument);
       operands.add(
-          switch (kinds.charAt(Math.min(operands.size(), kinds.length() - 1))) {
-            case 'n' -> expressions.widened(to.number(value));
-            case 'i' -> to.rounded(value, 0);
-            case 's' -> to.text(value);
-            case 'b' -> type(value).kind() == DataType.Kind.BINARY ? value : to.text(value);
-            case 'd' -> to.temporal(value);
-            case 'j' -> to.json(value);
-            default -> value;
+          switch (kinds[Math.min(operands.size(), kinds.length - 1)]) {
+            case NUMBER -> to.widenedNumber(value);
+            case INTEGER -> to.rounded(value, 0);
+            case TEXT -> to.text(value);
+            case TEXT_OR_BYTES ->
+                type(value).kind() == DataType.Kind.BINARY ? value : to.text(value);
+            case DATE -> to.temporal(value);
+            case JSON -> to.json(value);
+            case ANY -> value;
           });
     }
     return new RowExpression.Call(operator, operands);

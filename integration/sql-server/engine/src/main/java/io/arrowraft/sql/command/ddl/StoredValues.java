@@ -6,6 +6,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.assign.Adjustments;
 import io.arrowraft.sql.expression.assign.ColumnConversion;
+import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.session.SqlErrors;
@@ -77,7 +78,9 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
   private Column withConstant(Column column, DeclaredType declared, Expr value) {
     try {
       SqlValue given =
-          schemas.evaluate(declared.isNumber() ? Expr.operator("unrounded", value) : value);
+          declared.isNumber()
+              ? schemas.evaluate(value, MySqlFunctions::unrounded)
+              : schemas.evaluate(value);
       Object converted =
           conversion(column, declared)
               .apply(new Literal(given.value(), given.type()), Adjustments.REJECT);
@@ -103,7 +106,7 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
 
   private RowExpression withText(RowExpression value, Expr written) {
     List<RowExpression> parts = new ArrayList<>(List.of(value));
-    parts.addAll(MySqlText.of(written));
+    parts.addAll(StoredExpressionFormatter.format(written));
     return new ExpressionBinder(columns)
         .unbind(new RowExpression.Call(RowOperator.MYSQL_TEXT, parts))
         .inTimeZone(schemas.timeZone());

@@ -57,7 +57,8 @@ public final class ConstantCall extends LimitedExpression.Interpreted {
     ValueBudget.current().charge(REGISTER_BYTES * registers, "approx_count_distinct");
   }
 
-  private static Expression ofFunction(Expression call, Seq<Expression> arguments) {
+  /** Limits the expression of a function or an operator if all its arguments may be constant. */
+  public static Expression ofFunction(Expression call, Seq<Expression> arguments) {
     // The analyzer recognizes these by their class, and they only group their arguments.
     boolean groups =
         call instanceof CreateMap

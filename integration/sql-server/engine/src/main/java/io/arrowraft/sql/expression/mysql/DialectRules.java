@@ -2,9 +2,9 @@ package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
-import static io.arrowraft.sql.expression.mysql.Terms.deferred;
 import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.limit.ExpressionLimits;
@@ -17,6 +17,7 @@ import org.apache.spark.sql.catalyst.FunctionIdentifier;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistryBase;
 import org.apache.spark.sql.catalyst.analysis.TableFunctionRegistry;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction$;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.types.DataType;
@@ -52,6 +53,11 @@ public final class DialectRules {
   private static final Map<String, Integer> TYPE_ARGUMENTS =
       Map.of("from_json", 1, "from_csv", 1, "variant_get", 2, "try_variant_get", 2);
 
+  /**
+   * The function by which Spark's analyzer applies {@link #assign} once it knows the value's type.
+   */
+  private static final String DEFERRED_ASSIGNMENT = "arrowraft$assign";
+
   private static final DialectRules SPARK = new DialectRules(false);
   private static final DialectRules MYSQL = new DialectRules(true);
 
@@ -64,11 +70,12 @@ public final class DialectRules {
     dropForbidden(tableFunctions);
     TYPE_ARGUMENTS.forEach(this::requireTypeInSqlSyntax);
     FunctionTable table = new FunctionTable(functions);
-    table.defineInternal("assign", 2, 2, a -> convert(a.get(0), a.get(1).dataType()));
-    if (mysql) {
+    if (!mysql) {
+      table.define(
+          DEFERRED_ASSIGNMENT, (value, nullOfType) -> convert(value, nullOfType.dataType()));
+    } else {
       MySqlComparisons.define(table);
       MySqlArithmetic.define(table);
-      MySqlCasts.define(table);
       MySqlStringFunctions.define(table);
       MySqlDateFunctions.define(table);
       MySqlJsonFunctions.define(table);
@@ -144,6 +151,7 @@ public final class DialectRules {
     // An operator that is already resolved must still pass through the rewrite of the plan.
     return value.resolved() && (value.children().isEmpty() || !value.references().isEmpty())
         ? convert(value, type)
-        : deferred("assign", List.of(value, nullOf(type)));
+        : UnresolvedFunction$.MODULE$.apply(
+            DEFERRED_ASSIGNMENT, Trees.seq(List.of(value, nullOf(type))), false);
   }
 }

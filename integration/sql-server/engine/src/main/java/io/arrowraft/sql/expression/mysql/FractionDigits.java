@@ -10,8 +10,11 @@ import static io.arrowraft.sql.expression.mysql.Terms.isTime;
 import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.sql.parser.tree.query.CastType;
+import io.arrowraft.sql.parser.tree.query.IntervalUnit;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -42,7 +45,7 @@ final class FractionDigits {
     }
     Expression value = DeclaredColumns.origin(given);
     if (value instanceof OffsetWindowFunction) {
-      return widest(list(value.children()).stream().filter(FractionDigits::isTemporal).toList());
+      return widestTemporal(list(value.children()));
     } else if (isString(value) && value instanceof Literal text) {
       Matcher fraction = FRACTION.matcher(String.valueOf(text.value()));
       return OptionalInt.of(fraction.find() ? Math.min(MAX, fraction.group(1).length()) : 0);
@@ -56,9 +59,9 @@ final class FractionDigits {
         .findFirst();
   }
 
-  /** Records the digits of the resolved call of a function, if it returns a time or an interval. */
-  static Expression record(String function, List<Expression> arguments, Expression call) {
-    return isTemporal(call) && !isDate(call) ? with(call, ofCall(function, arguments)) : call;
+  /** Records the digits of a resolved call, if it returns a time or an interval. */
+  static Expression record(Expression call, Supplier<OptionalInt> digits) {
+    return isTemporal(call) && !isDate(call) ? with(call, digits.get()) : call;
   }
 
   /** Gives a time the largest digits of the values that it may stand for. */
@@ -76,8 +79,8 @@ final class FractionDigits {
     return own;
   }
 
-  private static OptionalInt ofCall(String function, List<Expression> a) {
-    return switch (function.replace(Terms.INTERNAL_PREFIX, "")) {
+  static OptionalInt ofCall(String function, List<Expression> arguments) {
+    return switch (function) {
       case "now",
           "current_timestamp",
           "localtime",
@@ -87,30 +90,22 @@ final class FractionDigits {
           "curtime",
           "current_time",
           "utc_time" ->
-          requested(a, 0);
-      case "cast" -> requested(a, 2);
-      case "convert_tz", "from_unixtime", "nullif", "sec_to_time" -> of(a.get(0));
-      case "timestamp", "time", "timediff", "addtime", "subtime", "maketime" -> widest(a);
+          arguments.isEmpty() ? OptionalInt.of(0) : requested(arguments.get(0));
+      case "convert_tz", "from_unixtime", "nullif", "sec_to_time" -> of(arguments.get(0));
+      case "timestamp", "time", "timediff", "addtime", "subtime", "maketime" -> widest(arguments);
       case "if",
-          "case",
           "coalesce",
           "ifnull",
           "greatest",
           "least",
-          "+",
-          "-",
           "date_add",
           "adddate",
           "date_sub",
           "subdate" ->
-          widest(a.stream().filter(FractionDigits::isTemporal).toList());
-      case "timestampadd" -> contains(a.get(0), "MICRO") ? OptionalInt.of(MAX) : of(a.get(2));
-      case "interval" ->
-          contains(a.get(1), "MICRO")
-              ? OptionalInt.of(MAX)
-              : a.get(1).equals(Terms.literal("SECOND")) ? of(a.get(0)) : OptionalInt.of(0);
+          widestTemporal(arguments);
       case "str_to_date" ->
-          OptionalInt.of(a.get(1) instanceof Literal && !contains(a.get(1), "%f") ? 0 : MAX);
+          OptionalInt.of(
+              arguments.get(1) instanceof Literal && !contains(arguments.get(1), "%f") ? 0 : MAX);
       default -> OptionalInt.empty();
     };
   }
@@ -119,13 +114,36 @@ final class FractionDigits {
     return String.valueOf(constant.eval(null)).contains(part);
   }
 
-  private static OptionalInt requested(List<Expression> arguments, int position) {
-    if (position >= arguments.size()) {
-      return OptionalInt.of(0);
-    }
-    return arguments.get(position) instanceof Literal size && size.value() instanceof Number digits
-        ? OptionalInt.of(Math.max(0, Math.min(MAX, digits.intValue())))
+  /** Returns the 3 of {@code NOW(3)}. */
+  private static OptionalInt requested(Expression argument) {
+    return argument instanceof Literal size && size.value() instanceof Number digits
+        ? clamped(digits.intValue())
         : OptionalInt.empty();
+  }
+
+  private static OptionalInt clamped(long digits) {
+    return OptionalInt.of((int) Math.max(0, Math.min(MAX, digits)));
+  }
+
+  static OptionalInt ofCast(CastType type) {
+    if (type instanceof CastType.Datetime datetime) {
+      return clamped(datetime.fractionDigits());
+    }
+    return type instanceof CastType.Time time
+        ? clamped(time.fractionDigits())
+        : OptionalInt.empty();
+  }
+
+  /** {@code INTERVAL 1.25 SECOND} has two digits, and {@code INTERVAL 1.25 HOUR} has none. */
+  static OptionalInt ofInterval(Expression amount, IntervalUnit unit) {
+    return unit == IntervalUnit.SECOND
+        ? of(amount)
+        : OptionalInt.of(unit.hasMicroseconds() ? MAX : 0);
+  }
+
+  /** Returns the largest digits among those values that are times or intervals. */
+  static OptionalInt widestTemporal(List<Expression> values) {
+    return widest(values.stream().filter(FractionDigits::isTemporal).toList());
   }
 
   private static OptionalInt widest(List<Expression> values) {

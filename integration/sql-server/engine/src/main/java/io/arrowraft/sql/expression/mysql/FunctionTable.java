@@ -3,7 +3,6 @@ package io.arrowraft.sql.expression.mysql;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
-import static io.arrowraft.sql.expression.mysql.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 
@@ -12,6 +11,7 @@ import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.runtime.MySqlEncodings;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.FunctionIdentifier;
@@ -77,7 +77,7 @@ final class FunctionTable {
     }
 
     String upperCaseName() {
-      return function.replace(INTERNAL_PREFIX, "").toUpperCase(Locale.ROOT);
+      return function.toUpperCase(Locale.ROOT);
     }
   }
 
@@ -86,11 +86,7 @@ final class FunctionTable {
    */
   void define(String names, int min, int max, Function<CallArguments, Expression> body) {
     for (String name : names.split(" ", -1)) {
-      FunctionIdentifier identifier = identifier(name);
-      if (registry.functionExists(identifier)) {
-        register(SPARK_PREFIX + name, arguments -> spark(name, arguments));
-        registry.dropFunction(identifier);
-      }
+      keepUnderSparkName(name);
       register(
           name,
           arguments -> {
@@ -124,13 +120,17 @@ final class FunctionTable {
           Expression result =
               body.apply(
                   new CallArguments(call.function(), call.from(0, FunctionTable::byteCharacters)));
-          return Terms.isString(result)
-              ? Terms.invoke(MySqlEncodings.class, "characterBytes", Terms.BINARY, result)
-              : result;
+          return Terms.isString(result) ? characterBytes(result) : result;
         });
   }
 
-  private static Expression byteCharacters(Expression value) {
+  /** Reverses {@link #byteCharacters}. */
+  static Expression characterBytes(Expression string) {
+    return Terms.invoke(MySqlEncodings.class, "characterBytes", Terms.BINARY, string);
+  }
+
+  /** Converts a string to one that has a character for each of its bytes. */
+  static Expression byteCharacters(Expression value) {
     return isBinary(value) || Terms.isString(value) || Terms.isJson(value)
         ? MySqlCollations.collate(
             Terms.invoke(
@@ -144,9 +144,17 @@ final class FunctionTable {
     define(names, 1, 1, call -> body.apply(call.get(0)));
   }
 
-  /** Defines the function that stands for an operator or for special syntax. */
-  void defineInternal(String name, int min, int max, Function<CallArguments, Expression> body) {
-    define(INTERNAL_PREFIX + name, min, max, body);
+  /** Defines functions with two arguments. */
+  void define(String names, BinaryOperator<Expression> body) {
+    define(names, 2, 2, call -> body.apply(call.get(0), call.get(1)));
+  }
+
+  /** Moves Spark's function of a name, if there is one, to the name with {@link #SPARK_PREFIX}. */
+  void keepUnderSparkName(String name) {
+    if (registry.functionExists(identifier(name))) {
+      register(SPARK_PREFIX + name, arguments -> spark(name, arguments));
+      registry.dropFunction(identifier(name));
+    }
   }
 
   /** Keeps Spark's functions, but converts their arguments as MySQL does. */

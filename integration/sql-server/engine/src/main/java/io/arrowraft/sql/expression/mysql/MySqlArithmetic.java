@@ -11,7 +11,6 @@ import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
 import static io.arrowraft.sql.expression.mysql.Terms.DIVISION_BY_ZERO;
 import static io.arrowraft.sql.expression.mysql.Terms.DOUBLE;
 import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.expression.mysql.Terms.SIGNED_SUBTRACTION;
 import static io.arrowraft.sql.expression.mysql.Terms.cast;
 import static io.arrowraft.sql.expression.mysql.Terms.invoke;
@@ -32,9 +31,10 @@ import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.expression.mysql.FunctionTable.CallArguments;
 import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.sql.expression.runtime.MySqlOperators;
+import io.arrowraft.sql.parser.tree.query.ArithmeticOperator;
+import io.arrowraft.sql.parser.tree.query.UnaryExpression;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -70,8 +70,7 @@ final class MySqlArithmetic {
   private MySqlArithmetic() {}
 
   static void define(FunctionTable table) {
-    defineOperators(table);
-    defineBitOperators(table);
+    defineBitFunctions(table);
     defineFunctions(table);
     table.define("sum", value -> sum(value, summand(value)));
     table.define("avg", MySqlArithmetic::average);
@@ -121,22 +120,27 @@ final class MySqlArithmetic {
     return isDecimal(value) ? value : number(value);
   }
 
-  private static void defineOperators(FunctionTable table) {
-    table.defineInternal("+", 2, 2, a -> add(a.get(0), a.get(1)));
-    table.defineInternal("-", 2, 2, a -> subtract(a.get(0), a.get(1)));
-    table.defineInternal("*", 2, 2, a -> multiply(a.get(0), a.get(1)));
-    table.defineInternal("/", 2, 2, a -> divide(a.get(0), a.get(1)));
-    table.defineInternal("div", 2, 2, a -> divideIntegers(exact(a.get(0)), exact(a.get(1))));
-    table.define("mod " + INTERNAL_PREFIX + "%", 2, 2, a -> remainder(a.get(0), a.get(1)));
-    table.defineInternal("negate", 1, 1, a -> negate(a.get(0)));
-    table.defineInternal(
-        "unrounded",
-        1,
-        1,
-        a ->
-            WideDecimals.isWide(a.get(0))
-                ? WideDecimals.unroundedText(a.get(0))
-                : Decimals.precise(a.get(0)));
+  static Expression binary(ArithmeticOperator operator, Expression left, Expression right) {
+    return switch (operator) {
+      case ADD -> add(left, right);
+      case SUBTRACT -> subtract(left, right);
+      case MULTIPLY -> multiply(left, right);
+      case DIVIDE -> divide(left, right);
+      case INTEGER_DIVIDE -> divideIntegers(exact(left), exact(right));
+      case REMAINDER -> remainder(left, right);
+      case BIT_AND -> bitAnd(bits(left), bits(right));
+      case BIT_OR -> unsigned(new BitwiseOr(bits(left), bits(right)));
+      case BIT_XOR -> unsigned(new BitwiseXor(bits(left), bits(right)));
+      case SHIFT_LEFT -> shift("shiftLeft", left, right);
+      case SHIFT_RIGHT -> shift("shiftRight", left, right);
+    };
+  }
+
+  static Expression unary(UnaryExpression.Operator operator, Expression operand) {
+    return switch (operator) {
+      case NEGATE -> negate(operand);
+      case BIT_NOT -> unsigned(new BitwiseNot(bits(operand)));
+    };
   }
 
   private static Expression negate(Expression value) {
@@ -267,13 +271,7 @@ final class MySqlArithmetic {
     return isFloating(number(value)) ? value : number(value);
   }
 
-  private static void defineBitOperators(FunctionTable table) {
-    table.defineInternal("&", 2, 2, a -> bitAnd(bits(a.get(0)), bits(a.get(1))));
-    table.defineInternal("|", 2, 2, a -> unsigned(new BitwiseOr(bits(a.get(0)), bits(a.get(1)))));
-    table.defineInternal("^", 2, 2, a -> unsigned(new BitwiseXor(bits(a.get(0)), bits(a.get(1)))));
-    table.defineInternal("~", 1, 1, a -> unsigned(new BitwiseNot(bits(a.get(0)))));
-    table.defineInternal("<<", 2, 2, a -> shift("shiftLeft", a));
-    table.defineInternal(">>", 2, 2, a -> shift("shiftRight", a));
+  private static void defineBitFunctions(FunctionTable table) {
     table.define("bit_count", value -> new BitwiseCount(bits(value)));
     table.define(
         "bit_and bit_or bit_xor",
@@ -293,9 +291,8 @@ final class MySqlArithmetic {
         : unsigned(result);
   }
 
-  private static Expression shift(String method, CallArguments call) {
-    return unsigned(
-        invoke(MySqlNumbers.class, method, BIGINT, bits(call.get(0)), bits(call.get(1))));
+  private static Expression shift(String method, Expression value, Expression distance) {
+    return unsigned(invoke(MySqlNumbers.class, method, BIGINT, bits(value), bits(distance)));
   }
 
   /** Returns the 64 bits of an operand of a bit operator. */
@@ -318,6 +315,7 @@ final class MySqlArithmetic {
   }
 
   private static void defineFunctions(FunctionTable table) {
+    table.define("mod", MySqlArithmetic::remainder);
     table.define("abs", MySqlArithmetic::abs);
     table.define("sign", value -> cast(new Signum(real(value)), INT));
     table.convertArguments("sin cos tan degrees radians ln log2 log10", 1, Conversions::real);

@@ -14,71 +14,119 @@ import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
 import static io.arrowraft.sql.expression.mysql.Terms.INT;
 import static io.arrowraft.sql.expression.mysql.Terms.cast;
 import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isDate;
-import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
 import static io.arrowraft.sql.expression.mysql.Terms.isNested;
-import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
 import static io.arrowraft.sql.expression.mysql.Terms.isSparkInterval;
 import static io.arrowraft.sql.expression.mysql.Terms.isTime;
 import static io.arrowraft.sql.expression.mysql.Terms.literal;
 import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.mysql.FunctionTable.CallArguments;
 import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.expression.runtime.MySqlStrings;
+import io.arrowraft.sql.parser.tree.query.CastType;
+import io.arrowraft.table.evaluation.MySqlDecimals;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Substring;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.IntegralType;
 import scala.Option;
 
 /** {@code CAST} and {@code CONVERT}. */
-final class MySqlCasts {
+public final class MySqlCasts {
+  private static final Set<String> CHARACTER_SETS = Set.of("utf8", "utf8mb3", "utf8mb4");
 
   private MySqlCasts() {}
 
-  static void define(FunctionTable table) {
-    table.defineInternal("cast", 2, 3, MySqlCasts::toMySqlType);
-
-    // The second argument is a NULL of the target type.
-    table.defineInternal(
-        "cast_as",
-        2,
-        2,
-        a -> toSparkType(a.get(0), new Literal(null, DataType.fromDDL(a.keyword(1)))));
-    table.defineInternal(
-        "cast_wide",
-        3,
-        3,
-        a ->
-            WideDecimals.castTo(
-                a.get(0), Integer.parseInt(a.keyword(1)), Integer.parseInt(a.keyword(2))));
-    table.defineInternal("wide_literal", 1, 1, a -> WideDecimals.ofLiteral(a.keyword(0)));
+  /** Fails for a character set other than UTF-8, and for a size that no {@code DECIMAL} has. */
+  public static void requireSupported(CastType type) {
+    if (type instanceof CastType.Char string) {
+      String name = string.characterSet().orElse("utf8mb4");
+      if (!CHARACTER_SETS.contains(name.toLowerCase(Locale.ROOT))) {
+        throw SqlError.UNSUPPORTED.exception(
+            "The character set %s is not supported. Use utf8mb4.", name);
+      }
+    } else if (type instanceof CastType.Decimal decimal && !hasValidSize(decimal)) {
+      throw SqlError.UNSUPPORTED.exception(
+          "DECIMAL(%d, %d) is not supported. Use 1 to 65 digits, of which at most 30 are fractional.",
+          decimal.precision(), decimal.scale());
+    }
   }
 
-  private static Expression toMySqlType(CallArguments call) {
-    Expression value = call.get(0);
-    boolean sized = call.size() == 3;
-    Expression size = integer(call.get(2, 0));
-    return switch (call.keyword(1)) {
-      // An explicit cast also removes the collation of a column.
-      case "CHAR", "NCHAR" ->
-          explicit(
-              sized ? new Substring(text(value), literal(1), cast(size, INT)) : text(value),
-              DataTypes.StringType);
-      case "BINARY" ->
-          sized ? invoke(MySqlStrings.class, "resize", BINARY, bytes(value), size) : bytes(value);
-      case "SIGNED" -> DeclaredColumns.plain(MySqlArithmetic.bits(value, false));
-      case "UNSIGNED" -> Decimals.unsigned(MySqlArithmetic.bits(value, true));
-      case "DATETIME" -> roundTime(datetime(value), size);
-      case "TIME" -> roundTime(time(value), size);
-      case "JSON" -> jsonDocument(value);
-      default -> throw SqlError.SYNTAX.exception("%s is not a type.", call.keyword(1));
+  private static boolean hasValidSize(CastType.Decimal type) {
+    long scaleMax = isWide(type) ? MySqlDecimals.SCALE_MAX : type.precision();
+    return type.precision() >= 1
+        && type.precision() <= MySqlDecimals.PRECISION_MAX
+        && type.scale() >= 0
+        && type.scale() <= scaleMax;
+  }
+
+  /** Returns whether a type has more digits than Catalyst's decimals. */
+  public static boolean isWide(CastType.Decimal type) {
+    return type.precision() > DecimalType.MAX_PRECISION();
+  }
+
+  static Expression to(CastType type, Expression value) {
+    requireSupported(type);
+    if (type instanceof CastType.Char string) {
+      return toChar(text(value), string.length());
+    } else if (type instanceof CastType.Binary binary) {
+      return toBinary(bytes(value), binary.length());
+    } else if (type instanceof CastType.Decimal decimal) {
+      return toDecimal(value, decimal);
+    } else if (type instanceof CastType.Datetime datetime) {
+      return roundTime(datetime(value), literal(datetime.fractionDigits()));
+    } else if (type instanceof CastType.Time time) {
+      return roundTime(time(value), literal(time.fractionDigits()));
+    }
+    return toPlain(value, (CastType.Plain) type);
+  }
+
+  private static Expression toPlain(Expression value, CastType.Plain type) {
+    return switch (type) {
+      case SIGNED -> DeclaredColumns.plain(MySqlArithmetic.bits(value, /* unsigned= */ false));
+      case UNSIGNED -> Decimals.unsigned(MySqlArithmetic.bits(value, /* unsigned= */ true));
+      case JSON -> jsonDocument(value);
+      case DATE -> date(value);
+      case DOUBLE -> toNumber(value, DataTypes.DoubleType);
+      case FLOAT -> toNumber(value, DataTypes.FloatType);
+      case INT -> toNumber(value, DataTypes.IntegerType);
+      case BIGINT -> toNumber(value, DataTypes.LongType);
+      case STRING -> explicit(value, DataTypes.StringType);
+      case TIMESTAMP -> explicit(value, DataTypes.TimestampType);
     };
+  }
+
+  /**
+   * {@code CAST('abc' AS CHAR(2))} is {@code 'ab'}. The cast also removes the collation of a
+   * column.
+   */
+  private static Expression toChar(Expression text, OptionalLong length) {
+    Expression kept =
+        length.isPresent()
+            ? new Substring(text, literal(1), cast(literal(length.getAsLong()), INT))
+            : text;
+    return explicit(kept, DataTypes.StringType);
+  }
+
+  /** {@code CAST('a' AS BINARY(2))} is {@code 0x6100}. */
+  private static Expression toBinary(Expression bytes, OptionalLong length) {
+    return length.isPresent()
+        ? invoke(MySqlStrings.class, "resize", BINARY, bytes, literal(length.getAsLong()))
+        : bytes;
+  }
+
+  private static Expression toDecimal(Expression value, CastType.Decimal type) {
+    int precision = (int) type.precision();
+    int scale = (int) type.scale();
+    return isWide(type)
+        ? WideDecimals.castTo(value, precision, scale)
+        : toNumber(value, new DecimalType(precision, scale));
   }
 
   private static Expression roundTime(Expression value, Expression digits) {
@@ -90,17 +138,13 @@ final class MySqlCasts {
         digits);
   }
 
-  private static Expression toSparkType(Expression value, Expression target) {
-    if (isDate(target)) {
-      return date(value);
-    } else if (isNumber(target) && !isNested(value) && !isSparkInterval(value)) {
-      return target.dataType() instanceof DecimalType type
-          ? DeclaredColumns.plain(decimal(value, type))
-          : isInteger(target)
-              ? cast(integer(value), target.dataType())
-              : convert(real(value), target.dataType());
+  private static Expression toNumber(Expression value, DataType type) {
+    if (isNested(value) || isSparkInterval(value)) {
+      return explicit(value, type);
+    } else if (type instanceof DecimalType decimal) {
+      return DeclaredColumns.plain(decimal(value, decimal));
     }
-    return explicit(value, target.dataType());
+    return type instanceof IntegralType ? cast(integer(value), type) : convert(real(value), type);
   }
 
   private static Expression explicit(Expression value, DataType type) {

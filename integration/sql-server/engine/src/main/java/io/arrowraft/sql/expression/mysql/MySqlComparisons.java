@@ -44,7 +44,9 @@ import io.arrowraft.sql.expression.runtime.ComparedTimes;
 import io.arrowraft.sql.expression.runtime.MySqlConversions;
 import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.expression.runtime.MySqlJson;
+import io.arrowraft.sql.parser.tree.query.ComparisonOperator;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -75,22 +77,19 @@ import scala.Tuple2;
 
 /** Comparisons, and the conditional functions that are built on them. */
 final class MySqlComparisons {
-  /** A comparison operator. */
+  /** A comparison that Catalyst has. {@code <>} is the negation of {@link #EQUAL}. */
   enum Operator {
-    EQUAL("=", EqualTo::new),
-    NULL_SAFE_EQUAL("<=>", EqualNullSafe::new),
-    LESS("<", LessThan::new),
-    LESS_OR_EQUAL("<=", LessThanOrEqual::new),
-    GREATER(">", GreaterThan::new),
-    GREATER_OR_EQUAL(">=", GreaterThanOrEqual::new);
-
-    private final String symbol;
+    EQUAL(EqualTo::new),
+    NULL_SAFE_EQUAL(EqualNullSafe::new),
+    LESS(LessThan::new),
+    LESS_OR_EQUAL(LessThanOrEqual::new),
+    GREATER(GreaterThan::new),
+    GREATER_OR_EQUAL(GreaterThanOrEqual::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // A constructor reference has no state.
     private final BiFunction<Expression, Expression, Expression> constructor;
 
-    Operator(String symbol, BiFunction<Expression, Expression, Expression> constructor) {
-      this.symbol = symbol;
+    Operator(BiFunction<Expression, Expression, Expression> constructor) {
       this.constructor = constructor;
     }
 
@@ -142,21 +141,7 @@ final class MySqlComparisons {
   private MySqlComparisons() {}
 
   static void define(FunctionTable table) {
-    for (Operator operator : Operator.values()) {
-      table.defineInternal(
-          operator.symbol, 2, 2, a -> compareOperands(operator, a.get(0), a.get(1)));
-    }
-    table.defineInternal(
-        "<>", 2, 2, a -> new Not(compareOperands(Operator.EQUAL, a.get(0), a.get(1))));
-    table.defineInternal("not", 1, 1, a -> new Not(truth(a.get(0))));
-    table.defineInternal("truth", 1, 1, a -> truth(a.get(0)));
-    table.defineInternal("xor", 2, 2, a -> new Not(new EqualTo(truth(a.get(0)), truth(a.get(1)))));
-    table.defineInternal(
-        "in", 2, ANY, a -> in(Decimals.precise(a.get(0)), a.from(1, Decimals::precise)));
-    table.defineInternal("case", 3, ANY, a -> caseWhen(a.all()));
-    table.defineInternal(
-        "when", 2, 2, a -> equal(caseOperand(a.get(0), a.get(1)), caseOperand(a.get(1), a.get(0))));
-    table.define("between", 3, 3, a -> between(a.get(0), a.get(1), a.get(2)));
+    table.keepUnderSparkName("between");
     table.define("if", 3, 3, a -> ifElse(truth(a.get(0)), a.from(1, value -> value)));
     table.define("coalesce", 1, ANY, a -> coalesce(a.all()));
     table.define("ifnull", 2, 2, a -> coalesce(a.all()));
@@ -172,6 +157,22 @@ final class MySqlComparisons {
     table.define("greatest least", 2, ANY, MySqlComparisons::extreme);
     table.define("interval", 2, ANY, a -> interval(a.get(0), a.from(1, value -> value)));
     table.define("field", 2, ANY, a -> field(a.get(0), a.from(1, value -> value)));
+  }
+
+  static Expression apply(ComparisonOperator operator, Expression left, Expression right) {
+    return switch (operator) {
+      case EQUAL -> compareOperands(Operator.EQUAL, left, right);
+      case NULL_SAFE_EQUAL -> compareOperands(Operator.NULL_SAFE_EQUAL, left, right);
+      case LESS -> compareOperands(Operator.LESS, left, right);
+      case LESS_OR_EQUAL -> compareOperands(Operator.LESS_OR_EQUAL, left, right);
+      case GREATER -> compareOperands(Operator.GREATER, left, right);
+      case GREATER_OR_EQUAL -> compareOperands(Operator.GREATER_OR_EQUAL, left, right);
+      case NOT_EQUAL -> new Not(compareOperands(Operator.EQUAL, left, right));
+    };
+  }
+
+  static Expression matchesCase(Expression operand, Expression candidate) {
+    return equal(caseOperand(operand, candidate), caseOperand(candidate, operand));
   }
 
   /** Unlike {@code =}, the short form of {@code CASE} converts JSON to a number or to its text. */
@@ -407,7 +408,7 @@ final class MySqlComparisons {
         : operator.of(order, literal(0));
   }
 
-  private static Expression between(Expression value, Expression low, Expression high) {
+  static Expression between(Expression value, Expression low, Expression high) {
     if (!value.deterministic() && !NumericVariables.isRead(value)) {
       return spark("between", DecimalComparisons.withoutRounding(List.of(value, low, high)));
     } else if (isString(value)
@@ -420,7 +421,7 @@ final class MySqlComparisons {
         compareYears(Operator.LESS_OR_EQUAL, value, TemporalComparisons.bound(value, high)));
   }
 
-  private static Expression in(Expression value, List<Expression> given) {
+  static Expression in(Expression value, List<Expression> given) {
     // MySQL turns a list of one value into an equality.
     if (given.size() == 1 && isDate(value) && isString(given.get(0)) && !isConstant(given.get(0))) {
       return compareOperands(Operator.EQUAL, value, given.get(0));
@@ -499,21 +500,16 @@ final class MySqlComparisons {
     return choice(branches, values -> new Coalesce(seq(values)));
   }
 
-  /** Builds {@code CASE} from pairs of a condition and a value, followed by the default value. */
-  private static Expression caseWhen(List<Expression> parts) {
-    List<Expression> values = new ArrayList<>();
-    for (int i = 1; i < parts.size(); i += 2) {
-      values.add(parts.get(i));
-    }
-    values.add(parts.get(parts.size() - 1));
+  static Expression caseWhen(List<CaseBranch> branches, Expression otherwise) {
     return choice(
-        values,
+        CaseBranch.results(branches, otherwise),
         unified -> {
-          List<Tuple2<Expression, Expression>> branches = new ArrayList<>();
-          for (int i = 0; i < values.size() - 1; i++) {
-            branches.add(new Tuple2<>(truth(parts.get(2 * i)), unified.get(i)));
+          Iterator<Expression> results = unified.iterator();
+          List<Tuple2<Expression, Expression>> pairs = new ArrayList<>();
+          for (CaseBranch branch : branches) {
+            pairs.add(new Tuple2<>(truth(branch.condition()), results.next()));
           }
-          return new CaseWhen(seq(branches), Option.apply(unified.get(values.size() - 1)));
+          return new CaseWhen(seq(pairs), Option.apply(results.next()));
         });
   }
 
@@ -559,22 +555,21 @@ final class MySqlComparisons {
 
   /** Returns the number of bounds before the first that exceeds a value, or -1 for NULL. */
   private static Expression interval(Expression value, List<Expression> bounds) {
-    List<Expression> parts = new ArrayList<>(List.of(new IsNull(value), literal(-1)));
+    List<CaseBranch> branches = new ArrayList<>();
+    branches.add(new CaseBranch(new IsNull(value), literal(-1)));
     for (int i = 0; i < bounds.size(); i++) {
-      parts.add(compare(Operator.LESS, number(value), number(bounds.get(i))));
-      parts.add(literal(i));
+      Expression isBelow = compare(Operator.LESS, number(value), number(bounds.get(i)));
+      branches.add(new CaseBranch(isBelow, literal(i)));
     }
-    parts.add(literal(bounds.size()));
-    return caseWhen(parts);
+    return caseWhen(branches, literal(bounds.size()));
   }
 
+  /** Returns the position of a value among candidates: {@code FIELD('b', 'a', 'b')} is 2. */
   private static Expression field(Expression value, List<Expression> candidates) {
-    List<Expression> parts = new ArrayList<>();
+    List<CaseBranch> branches = new ArrayList<>();
     for (Expression candidate : candidates) {
-      parts.add(equal(value, candidate));
-      parts.add(literal(parts.size() / 2 + 1));
+      branches.add(new CaseBranch(equal(value, candidate), literal(branches.size() + 1)));
     }
-    parts.add(literal(0));
-    return caseWhen(parts);
+    return caseWhen(branches, literal(0));
   }
 }

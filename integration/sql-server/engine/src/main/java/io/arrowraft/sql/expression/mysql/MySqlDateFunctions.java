@@ -34,7 +34,6 @@ import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
 import static io.arrowraft.sql.expression.mysql.Terms.severity;
 
-import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.limit.ExpressionLimits;
 import io.arrowraft.sql.expression.mysql.FunctionTable.CallArguments;
@@ -43,10 +42,10 @@ import io.arrowraft.sql.expression.runtime.MySqlDatePatterns;
 import io.arrowraft.sql.expression.runtime.MySqlDateText;
 import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.expression.runtime.MySqlSleep;
+import io.arrowraft.sql.parser.tree.query.IntervalUnit;
 import io.arrowraft.table.ZeroDates;
 import java.time.LocalDate;
 import java.util.List;
-import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Add;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
@@ -72,14 +71,6 @@ import scala.Option;
 
 /** Date and time functions, and arithmetic with intervals. */
 final class MySqlDateFunctions {
-  /** The units of {@code INTERVAL value unit}. */
-  static final Set<String> UNITS =
-      Set.of(
-          ("MICROSECOND SECOND MINUTE HOUR DAY WEEK MONTH QUARTER YEAR YEAR_MONTH DAY_HOUR"
-                  + " DAY_MINUTE DAY_SECOND DAY_MICROSECOND HOUR_MINUTE HOUR_SECOND"
-                  + " HOUR_MICROSECOND MINUTE_SECOND MINUTE_MICROSECOND SECOND_MICROSECOND")
-              .split(" ", -1));
-
   private static final DataType MONTHS =
       new YearMonthIntervalType(YearMonthIntervalType.MONTH(), YearMonthIntervalType.MONTH());
   private static final DataType DAYS =
@@ -147,7 +138,7 @@ final class MySqlDateFunctions {
     table.define("monthname", value -> format(datetime(value), literal("%M")));
     table.define("week", 1, 2, a -> week("week", a.get(0), a.get(1, 0)));
     table.define("yearweek", 1, 2, a -> week("yearWeek", a.get(0), a.get(1, 0)));
-    table.define("extract", 2, 2, a -> extract(a.keyword(0), a.get(1)));
+    table.keepUnderSparkName("extract");
   }
 
   private static Expression dateField(String unit, Expression value) {
@@ -166,26 +157,26 @@ final class MySqlDateFunctions {
         : call("timeField", INT, time(value), literal(unit));
   }
 
-  private static Expression extract(String unit, Expression value) {
+  static Expression extract(IntervalUnit unit, Expression value) {
     if (isInterval(value) && !isTime(value)) {
-      return spark("extract", literal(unit), value);
+      return spark("extract", literal(unit.name()), value);
     }
     return switch (unit) {
-      case "YEAR" -> spark(unit, date(value));
-      case "QUARTER", "MONTH", "DAY" -> dateField(unit, value);
-      case "WEEK" -> week("week", value, literal(0));
-      case "YEAR_MONTH" -> cast(format(datetime(value), literal("%Y%m")), INT);
-      case "HOUR", "MINUTE", "SECOND", "MICROSECOND" ->
+      case YEAR -> spark(unit.name(), date(value));
+      case QUARTER, MONTH, DAY -> dateField(unit.name(), value);
+      case WEEK -> week("week", value, literal(0));
+      case YEAR_MONTH -> cast(format(datetime(value), literal("%Y%m")), INT);
+      case HOUR, MINUTE, SECOND, MICROSECOND ->
           isTimestamp(value)
-              ? timeField(unit, value)
-              : call("signedTimeField", INT, time(value), literal(unit));
+              ? timeField(unit.name(), value)
+              : call("signedTimeField", INT, time(value), literal(unit.name()));
       default ->
           call(
               "timeFields",
               BIGINT,
-              unit.startsWith("DAY_") && !isTime(value) ? dayOf(value) : literal(0),
+              unit.name().startsWith("DAY_") && !isTime(value) ? dayOf(value) : literal(0),
               time(value),
-              literal(unit));
+              literal(unit.name()));
     };
   }
 
@@ -195,50 +186,34 @@ final class MySqlDateFunctions {
   }
 
   private static void defineArithmetic(FunctionTable table) {
-    table.defineInternal("interval", 2, 2, a -> interval(a.get(0), a.keyword(1)));
     table.define("date_add adddate", 2, 2, a -> shift(a.get(0), intervalOrDays(a.get(1)), false));
     table.define("date_sub subdate", 2, 2, a -> shift(a.get(0), intervalOrDays(a.get(1)), true));
-    table.defineInternal(
-        "timestampadd",
-        3,
-        3,
-        a -> shift(a.get(2), interval(integer(a.get(1)), a.keyword(0)), false));
-    table.defineInternal(
-        "timestampdiff",
-        3,
-        3,
-        a ->
-            call(
-                "between",
-                BIGINT,
-                literal(a.keyword(0)),
-                nonZero(datetime(a.get(1))),
-                nonZero(datetime(a.get(2)))));
     table.convertArguments("datediff", 2, value -> nonZero(date(value)));
   }
 
-  private static Expression intervalOrDays(Expression value) {
-    return isInterval(value) ? value : interval(value, "DAY");
+  static Expression unitsBetween(IntervalUnit unit, Expression start, Expression end) {
+    return call(
+        "between", BIGINT, literal(unit.name()), nonZero(datetime(start)), nonZero(datetime(end)));
   }
 
-  private static Expression interval(Expression value, String unit) {
+  private static Expression intervalOrDays(Expression value) {
+    return isInterval(value) ? value : interval(value, IntervalUnit.DAY);
+  }
+
+  static Expression interval(Expression value, IntervalUnit unit) {
     return switch (unit) {
-      case "YEAR" -> cast(times(value, 12), MONTHS);
-      case "QUARTER" -> cast(times(value, 3), MONTHS);
-      case "MONTH" -> cast(integer(value), MONTHS);
-      case "WEEK" -> cast(times(value, 7), DAYS);
-      case "DAY" -> cast(integer(value), DAYS);
-      case "HOUR" -> cast(times(value, 3600), SECONDS);
-      case "MINUTE" -> cast(times(value, 60), SECONDS);
-      case "SECOND" -> cast(decimal(value, DECIMAL_SECONDS), SECONDS);
-      case "MICROSECOND" -> new MultiplyDTInterval(new Literal(1L, SECONDS), integer(value));
-      case "YEAR_MONTH" -> invoke(MySqlDateText.class, "parseMonths", MONTHS, text(value));
-      default -> {
-        if (!UNITS.contains(unit)) {
-          throw SqlError.SYNTAX.exception("%s is not a unit of an interval.", unit);
-        }
-        yield invoke(MySqlDateText.class, "parseInterval", SECONDS, text(value), literal(unit));
-      }
+      case YEAR -> cast(times(value, 12), MONTHS);
+      case QUARTER -> cast(times(value, 3), MONTHS);
+      case MONTH -> cast(integer(value), MONTHS);
+      case WEEK -> cast(times(value, 7), DAYS);
+      case DAY -> cast(integer(value), DAYS);
+      case HOUR -> cast(times(value, 3600), SECONDS);
+      case MINUTE -> cast(times(value, 60), SECONDS);
+      case SECOND -> cast(decimal(value, DECIMAL_SECONDS), SECONDS);
+      case MICROSECOND -> new MultiplyDTInterval(new Literal(1L, SECONDS), integer(value));
+      case YEAR_MONTH -> invoke(MySqlDateText.class, "parseMonths", MONTHS, text(value));
+      default ->
+          invoke(MySqlDateText.class, "parseInterval", SECONDS, text(value), literal(unit.name()));
     };
   }
 

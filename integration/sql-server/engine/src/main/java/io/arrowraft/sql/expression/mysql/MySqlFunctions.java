@@ -1,28 +1,20 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
-import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.expression.runtime.MySqlJson;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.table.evaluation.MySqlDecimals;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.analysis.BinaryArithmeticWithDatetimeResolver$;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
 import org.apache.spark.sql.catalyst.expressions.Add;
-import org.apache.spark.sql.catalyst.expressions.Alias;
-import org.apache.spark.sql.catalyst.expressions.Ascending$;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.Divide;
@@ -32,32 +24,23 @@ import org.apache.spark.sql.catalyst.expressions.Generator;
 import org.apache.spark.sql.catalyst.expressions.HigherOrderFunction;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
-import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
 import org.apache.spark.sql.catalyst.expressions.OrderUtils;
-import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
 import org.apache.spark.sql.catalyst.expressions.TimeZoneAwareExpression;
 import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.expressions.WindowFrame;
 import org.apache.spark.sql.catalyst.expressions.WindowFunction;
-import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
-import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateFunction;
-import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.Metadata;
 import scala.Option;
 
 /**
- * Builds the resolved calls of MySQL's functions and operators. All arguments must be resolved.
- * Thread-safe.
+ * Builds the resolved calls of MySQL's functions by name; {@link OperatorCalls} builds the
+ * operators. All arguments must be resolved. Thread-safe.
  */
 public final class MySqlFunctions {
   private static final FunctionRegistry FUNCTIONS = DialectRules.of(Dialect.MYSQL).functions();
-
-  /** The aggregates that Spark does not have under the same name. */
-  private static final Set<String> OWN_AGGREGATES =
-      Set.of(Terms.INTERNAL_PREFIX + "group_concat", "json_arrayagg", "json_objectagg");
 
   /** A node needs at most a time zone, another class for dates, and casts of its operands. */
   private static final int STEPS_MAX = 8;
@@ -73,121 +56,22 @@ public final class MySqlFunctions {
     }
     return call instanceof WindowFunction
         ? call
-        : FractionDigits.record(name, arguments, resolve(name, call));
-  }
-
-  /** Applies an operator, such as {@code =}. */
-  public static Expression operator(String symbol, Expression... operands) {
-    return call(Terms.INTERNAL_PREFIX + symbol, List.of(operands));
+        : FractionDigits.record(resolve(name, call), () -> FractionDigits.ofCall(name, arguments));
   }
 
   /** A wide decimal need not fit its type if only its presence matters. */
-  private static List<Expression> operands(String function, List<Expression> arguments) {
+  static List<Expression> operands(String function, List<Expression> arguments) {
     return function.equals("isnull") || function.equals("count")
         ? arguments.stream().map(MySqlFunctions::allDigits).toList()
         : arguments;
   }
 
-  private static Expression build(String name, List<Expression> arguments) {
+  static Expression build(String name, List<Expression> arguments) {
     var builder = FUNCTIONS.lookupFunctionBuilder(FunctionTable.identifier(name));
     if (builder.isEmpty()) {
       throw SqlError.UNKNOWN_FUNCTION.exception("FUNCTION %s does not exist", name);
     }
     return builder.get().apply(seq(arguments));
-  }
-
-  public static boolean isAggregate(String name) {
-    String prefix = FunctionTable.SPARK_PREFIX;
-    String sparkName = name.startsWith(prefix) ? name.substring(prefix.length()) : name;
-    return OWN_AGGREGATES.contains(name)
-        || (!name.equals("grouping")
-            && FunctionRegistry.builtin()
-                .lookupFunction(FunctionTable.identifier(sparkName))
-                .exists(function -> "agg_funcs".equals(function.getGroup())));
-  }
-
-  /**
-   * Returns the attribute that stands for an aggregate or window function in its own query block.
-   */
-  public static Attribute resultOf(Alias function) {
-    Attribute result = function.toAttribute();
-    result.setTagValue(TemporalComparisons.FUNCTION_RESULT, true);
-    return result;
-  }
-
-  /** Returns whether an aggregate lists its values, so that it accepts sort keys. */
-  public static boolean collectsValues(String name) {
-    return OWN_AGGREGATES.contains(name);
-  }
-
-  /** Calls an aggregate or window function. Its result must be passed to {@link #finish}. */
-  public static Expression aggregate(
-      String name, List<Expression> arguments, boolean distinct, List<SortOrder> order) {
-    List<Expression> operands =
-        distinct
-            ? arguments.stream().map(value -> distinctOperand(name, value)).toList()
-            : operands(name, arguments);
-    Expression call = ConstantCall.unwrap(build(name, operands));
-    if (call instanceof WindowFunction) {
-      return call;
-    } else if (!call.exists(AggregateFunction.class::isInstance)) {
-      throw SqlError.SYNTAX.exception("%s is neither an aggregate nor a window function.", name);
-    }
-    List<SortOrder> keys =
-        distinct && call instanceof ListAgg ? distinctOrder(arguments, order) : order;
-    return call.transformUp(
-        everywhere(
-            node -> {
-              if (!(node instanceof AggregateFunction)) {
-                return node;
-              }
-              Expression sorted =
-                  keys.isEmpty() ? node : ((ListAgg) node).withOrderingWithinGroup(seq(keys));
-              return ((AggregateFunction) resolve(name, sorted))
-                  .toAggregateExpression(distinct, Option.empty());
-            }));
-  }
-
-  /** The sum of a wide decimal would remove the duplicates from each group of its digits. */
-  private static Expression distinctOperand(String function, Expression value) {
-    return switch (function) {
-      case "count" -> groupingKey(value);
-      case "sum", "avg" ->
-          WideDecimals.isWide(value) ? Decimals.shown(Terms.copy(value), List.of(value)) : value;
-      default -> value;
-    };
-  }
-
-  /**
-   * {@code DISTINCT} also compares the sort keys. With all arguments among them, it distinguishes
-   * (1, 23) from (12, 3). The last argument is the separator.
-   */
-  private static List<SortOrder> distinctOrder(List<Expression> arguments, List<SortOrder> order) {
-    List<Expression> parts =
-        arguments.subList(0, arguments.size() - 1).stream().map(MySqlFunctions::sortKey).toList();
-    if (order.stream().anyMatch(key -> Trees.indexOf(key.child(), parts) < 0)) {
-      throw SqlError.UNSUPPORTED.exception(
-          "GROUP_CONCAT with DISTINCT can sort only by its own arguments.");
-    }
-    List<SortOrder> keys = new ArrayList<>(order);
-    // Without ORDER BY, MySQL returns the distinct values in ascending order.
-    if (parts.size() > 1 || order.isEmpty()) {
-      parts.forEach(
-          part ->
-              keys.add(
-                  new SortOrder(part, Ascending$.MODULE$, NullsFirst$.MODULE$, seq(List.of()))));
-    }
-    return keys;
-  }
-
-  /**
-   * Replaces Spark's aggregate and window functions in a call with their results. {@code AVG}, for
-   * example, consists of a sum and a count.
-   */
-  public static Expression finish(Expression call, UnaryOperator<Expression> result) {
-    return call instanceof AggregateExpression || call instanceof WindowFunction
-        ? result.apply(call)
-        : call.mapChildren(part -> finish(part, result));
   }
 
   /**
@@ -241,14 +125,6 @@ public final class MySqlFunctions {
         : Decimals.shown(digits, List.of(original));
   }
 
-  /**
-   * Adapts an aggregate to a query without {@code GROUP BY}. MySQL then needs no temporary table,
-   * so {@code MIN} and {@code MAX} keep the hidden digits of a quotient: {@code max(1 / 3) * 3} is
-   * 1.0000.
-   */
-  public static Expression withoutGroups(Expression aggregate) {
-    return Decimals.extremeWithHiddenDigits(aggregate);
-  }
 
   /** Makes the hidden digits of a quotient part of its value. */
   public static Expression withAllDigitsShown(Expression quotient) {
@@ -274,12 +150,6 @@ public final class MySqlFunctions {
     return MySqlArithmetic.finite(value);
   }
 
-  /** Marks a binary literal whose bytes are the digits of a number, even if they spell another. */
-  public static Expression asDigits(Expression literal) {
-    literal.setTagValue(Conversions.DIGITS, true);
-    return literal;
-  }
-
   /** Converts a value to a number. */
   public static Expression number(Expression value) {
     return Conversions.number(value);
@@ -301,7 +171,17 @@ public final class MySqlFunctions {
 
   /** Converts a value to a type, as for storage in a column. */
   public static Expression assign(Expression value, DataType type) {
-    return operator("assign", value, Terms.nullOf(type));
+    return OperatorCalls.complete("assign", Conversions.convert(value, type), value);
+  }
+
+  /**
+   * Returns all digits of a quotient for a numeric column, which rounds them to its own scale:
+   * {@code 1 / 3} is stored as 0.333333 in a {@code DECIMAL(7, 6)}.
+   */
+  public static Expression unrounded(Expression value) {
+    Expression digits =
+        WideDecimals.isWide(value) ? WideDecimals.unroundedText(value) : precise(value);
+    return OperatorCalls.complete("assign", digits, value);
   }
 
   /** Converts the values that one column of a set operation combines to their common type. */
@@ -361,7 +241,7 @@ public final class MySqlFunctions {
     if (!node.resolved()) {
       throw SqlError.INVALID_ARGUMENT.exception(
           "Incorrect arguments to %s: it does not accept these values of the types %s.",
-          name.replace(Terms.INTERNAL_PREFIX, "").toUpperCase(Locale.ROOT),
+          name.toUpperCase(Locale.ROOT),
           list(node.children()).stream()
               .filter(
                   child ->

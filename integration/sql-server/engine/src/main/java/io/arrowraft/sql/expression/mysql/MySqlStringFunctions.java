@@ -13,7 +13,6 @@ import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
 import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
 import static io.arrowraft.sql.expression.mysql.Terms.BOOLEAN;
 import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.INTERNAL_PREFIX;
 import static io.arrowraft.sql.expression.mysql.Terms.STRING;
 import static io.arrowraft.sql.expression.mysql.Terms.cast;
 import static io.arrowraft.sql.expression.mysql.Terms.invoke;
@@ -36,6 +35,7 @@ import io.arrowraft.sql.expression.runtime.MySqlEncodings;
 import io.arrowraft.sql.expression.runtime.MySqlMatches;
 import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.sql.expression.runtime.MySqlStrings;
+import io.arrowraft.sql.parser.tree.query.TrimExpression;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.Concat;
@@ -54,7 +54,6 @@ import org.apache.spark.sql.catalyst.expressions.Round;
 import org.apache.spark.sql.catalyst.expressions.Sha2;
 import org.apache.spark.sql.catalyst.expressions.Substring;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
-import org.apache.spark.sql.catalyst.expressions.aggregate.ListAgg;
 import org.apache.spark.sql.types.DataType;
 
 /** String functions, pattern matching, and {@code GROUP_CONCAT}. */
@@ -75,13 +74,6 @@ final class MySqlStringFunctions {
         "lower lcase",
         value -> isBinary(value) ? value : CollationCalls.inCase(text(value), false));
     table.defineOnStrings("ltrim rtrim trim", 1, 1, 0, a -> spark(a.function(), a.string(0)));
-    // Spark removes any of the characters; MySQL removes repetitions of the whole string.
-    table.defineOnStrings(
-        INTERNAL_PREFIX + "trim",
-        4,
-        4,
-        0,
-        a -> call("trim", STRING, a.string(0), a.string(1), a.get(2), a.get(3)));
     table.defineOnStrings(
         "reverse", 1, 1, 0, a -> new Reverse(isNested(a.get(0)) ? a.get(0) : a.string(0)));
     table.defineOnStrings(
@@ -94,11 +86,6 @@ final class MySqlStringFunctions {
             a.all().stream().anyMatch(Terms::isBinary)
                 ? call("compare", INT, bytes(a.get(0)), bytes(a.get(1)))
                 : call("compareText", INT, text(a.get(0)), text(a.get(1))));
-    table.defineInternal(
-        "collate",
-        2,
-        2,
-        a -> MySqlCollations.collate(cast(text(a.get(0)), STRING), a.get(1).eval(null).toString()));
     table.define("soundex", 1, 1, a -> call("soundex", STRING, a.characters(0)));
     table.define(
         "charset", value -> literal(isString(value) || isJson(value) ? "utf8mb4" : "binary"));
@@ -167,23 +154,23 @@ final class MySqlStringFunctions {
                 STRING,
                 MySqlArithmetic.bits(a.get(0)),
                 spark("array", a.from(1, Conversions::text))));
-    table.defineInternal(
-        "cut",
-        2,
-        2,
-        a -> lenient(MySqlStrings.class, "cut", a.get(0).dataType(), a.get(0), a.get(1)));
-    // The separator is the last argument.
-    table.defineInternal(
-        "group_concat",
-        2,
-        ANY,
-        a -> {
-          Expression value = concat(a.all().subList(0, a.size() - 1));
-          return new ListAgg(value, cast(a.get(a.size() - 1), value.dataType()));
-        });
   }
 
-  private static Expression concat(List<Expression> parts) {
+  /**
+   * Removes repetitions of a whole string: {@code TRIM('ab' FROM 'abba')} is {@code 'ba'}. Spark's
+   * function would remove any of its characters.
+   */
+  static Expression trim(TrimExpression.Side side, Expression removed, Expression value) {
+    if (isBinary(value)) {
+      return FunctionTable.characterBytes(
+          trim(side, FunctionTable.byteCharacters(removed), FunctionTable.byteCharacters(value)));
+    }
+    Expression leading = literal(side != TrimExpression.Side.TRAILING);
+    Expression trailing = literal(side != TrimExpression.Side.LEADING);
+    return call("trim", STRING, text(value), text(removed), leading, trailing);
+  }
+
+  static Expression concat(List<Expression> parts) {
     if (parts.stream().anyMatch(Terms::isNested)) {
       return new Concat(seq(parts));
     }
@@ -279,7 +266,6 @@ final class MySqlStringFunctions {
     table.define(
         "hex",
         value -> new Hex(isNumber(value) || isBoolean(value) ? bitsOf(value) : bytes(value)));
-    table.defineInternal("from_utf16", 1, 1, a -> call("fromUtf16", STRING, a.get(0)));
     table.define(
         "aes_encrypt aes_decrypt",
         2,
@@ -363,9 +349,8 @@ final class MySqlStringFunctions {
 
   private static void definePatterns(FunctionTable table) {
 
-    table.defineInternal("like", 4, 4, MySqlStringFunctions::like);
     table.define(
-        "regexp_like " + INTERNAL_PREFIX + "regexp",
+        "regexp_like",
         2,
         3,
         a -> new RLike(operand(a.get(0), false), regex(a.get(1), a.get(2, ""))));
@@ -426,10 +411,11 @@ final class MySqlStringFunctions {
     return call("javaRegex", STRING, text(pattern), text(flags));
   }
 
-  private static Expression like(CallArguments call) {
-    Expression value = operand(call.get(0), false);
-    Expression pattern = operand(call.get(1), call.get(3).equals(literal(true)));
-    String escape = call.get(2).foldable() ? String.valueOf(call.get(2).eval(null)) : null;
+  static Expression like(
+      Expression givenValue, Expression givenPattern, Expression givenEscape, boolean binary) {
+    Expression value = operand(givenValue, /* binary= */ false);
+    Expression pattern = operand(givenPattern, binary);
+    String escape = givenEscape.foldable() ? String.valueOf(givenEscape.eval(null)) : null;
     if (escape == null || escape.length() > 1) {
       throw SqlError.INVALID_ARGUMENT.exception(
           "ESCAPE requires a constant with at most one character.");

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.AnsiTypeCoercion;
 import org.apache.spark.sql.catalyst.analysis.TypeCoercionRule;
-import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction$;
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.EvalMode;
@@ -56,9 +55,6 @@ final class Terms {
   /** MySQL's {@code TIME}, which is a duration: it can be negative or longer than a day. */
   static final DataType TIME =
       new DayTimeIntervalType(DayTimeIntervalType.HOUR(), DayTimeIntervalType.SECOND());
-
-  /** Starts the names of the functions that stand for operators and special syntax. */
-  static final String INTERNAL_PREFIX = "mysql$";
 
   /** The settings of a planning with severities of {@link Warnings}. By default, both fail. */
   static final String INVALID_VALUE = "arrowraft.severity.invalidValue";
@@ -128,15 +124,6 @@ final class Terms {
         true,
         deterministic,
         Option.empty());
-  }
-
-  /** Creates a call that the analyzer resolves when the types of the arguments are known. */
-  static Expression deferred(String name, List<Expression> arguments) {
-    return unresolved(INTERNAL_PREFIX + name, arguments);
-  }
-
-  static Expression unresolved(String function, List<Expression> arguments) {
-    return UnresolvedFunction$.MODULE$.apply(function, seq(arguments), false);
   }
 
   /**

@@ -3,11 +3,12 @@
  *
  * <p>Many names and operators are valid in both MySQL and Spark SQL, but return different values.
  * In MySQL's dialect each of them has MySQL's meaning, fails, or is listed in the manual page
- * {@code mysql-differences.md}. The binder calls {@link
- * io.arrowraft.sql.expression.mysql.MySqlFunctions} for each operator and function, once the types
- * of its arguments are known. The {@code FunctionTable} returns the final expression: {@code
- * mysql$=(a, 1)} becomes {@code a = true} if {@code a} is a boolean. Read {@code Conversions} and
- * {@code Decimals} next.
+ * {@code mysql-differences.md}. Once the types of the operands are known, the binder calls {@link
+ * io.arrowraft.sql.expression.mysql.OperatorCalls} for an operator, {@link
+ * io.arrowraft.sql.expression.mysql.AggregateCalls} for an aggregate, and {@link
+ * io.arrowraft.sql.expression.mysql.MySqlFunctions} for any other function of the {@code
+ * FunctionTable}. They return the final expression: {@code a = 1} becomes {@code a = true} if
+ * {@code a} is a boolean. Read {@code Conversions} and {@code Decimals} next.
  *
  * <p>Invariants:
  *

@@ -1,99 +1,115 @@
 package io.arrowraft.sql.parser.tree.query;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A query expression. */
 public sealed interface Query {
-  /** One query block, with the clauses that apply to its own rows. */
+  /**
+   * One query block, with the clauses that apply to its own rows. {@code TABLE t} is {@code SELECT
+   * * FROM t}.
+   *
+   * @param countsFoundRows whether it has {@code SQL_CALC_FOUND_ROWS}
+   * @param from null without tables, and for {@code FROM DUAL}
+   * @param windows the definitions of the {@code WINDOW} clause, by their names in any case
+   */
   record Select(
       boolean distinct,
       boolean countsFoundRows,
       List<Item> items,
-      From from,
-      Expr where,
-      List<Expr> groups,
-      boolean rollup,
-      Expr having,
-      Map<String, Expr.Window> windows,
-      Tail tail)
+      @Nullable From from,
+      @Nullable Expr where,
+      GroupBy groupBy,
+      @Nullable Expr having,
+      Map<String, WindowSpecification> windows,
+      TrailingClauses trailing)
       implements Query {
-    /** Returns {@code SELECT * FROM from}. */
-    public static Select all(From from, Expr where, Tail tail) {
-      return new Select(
-          false,
-          false,
-          List.of(new Star(List.of(), -1, -1)),
-          from,
-          where,
-          List.of(),
-          false,
-          null,
-          Map.of(),
-          tail);
+    public Select {
+      items = List.copyOf(items);
     }
 
-    /** Returns the same block with other final clauses. */
-    public Select withTail(Tail other) {
+    /** Returns {@code SELECT * FROM from WHERE where}, with trailing clauses. */
+    public static Select all(@Nullable From from, @Nullable Expr where, TrailingClauses trailing) {
       return new Select(
-          distinct, countsFoundRows, items, from, where, groups, rollup, having, windows, other);
+          /* distinct= */ false,
+          /* countsFoundRows= */ false,
+          List.of(Star.IMPLICIT),
+          from,
+          where,
+          GroupBy.NONE,
+          /* having= */ null,
+          Map.of(),
+          trailing);
+    }
+
+    public Select withTrailing(TrailingClauses other) {
+      return new Select(
+          distinct, countsFoundRows, items, from, where, groupBy, having, windows, other);
     }
   }
 
+  /**
+   * Two or more operands of the same operator, such as {@code a UNION ALL b UNION ALL c}. The
+   * operator is applied from left to right.
+   */
+  record SetOperation(SetOperator operator, boolean all, List<Query> operands) implements Query {
+    public SetOperation {
+      operands = List.copyOf(operands);
+    }
+  }
+
+  /** {@code VALUES ROW(1, 2), ROW(3, 4)}. */
+  record Values(List<RowConstructor> rows) implements Query {
+    public Values {
+      rows = List.copyOf(rows);
+    }
+  }
+
+  /** An order or a limit that belongs to no query block, as in {@code a UNION b ORDER BY 1}. */
+  record Ordered(Query input, TrailingClauses trailing) implements Query {}
+
+  /** {@code WITH ... body}. */
+  record With(WithClause clause, Query body) implements Query {}
+
+  /** The operator of a {@link SetOperation}. */
   enum SetOperator {
     UNION,
     INTERSECT,
     EXCEPT
   }
 
-  /** Two or more operands of the same operator, which is applied from left to right. */
-  record SetOperation(SetOperator operator, boolean all, List<Query> operands) implements Query {}
+  /** {@code GROUP BY keys [WITH ROLLUP]}. */
+  record GroupBy(List<Expr> keys, boolean rollup) {
+    public GroupBy {
+      keys = List.copyOf(keys);
+    }
 
-  /** {@code VALUES ROW(...), ...}. */
-  record Values(List<List<Expr>> rows) implements Query {}
-
-  /** {@code ORDER BY} or {@code LIMIT} after a set operation or after parentheses. */
-  record Ordered(Query input, Tail tail) implements Query {}
-
-  record With(boolean recursive, List<CommonTable> tables, Query body) implements Query {}
-
-  record CommonTable(String name, List<String> columns, Query query) {}
+    public static final GroupBy NONE = new GroupBy(List.of(), /* rollup= */ false);
+  }
 
   /** An entry of a select list. */
   sealed interface Item {}
 
   /**
-   * {@code *}, after the name of a table if {@code qualifier} is not empty. The offsets locate it
-   * in the text, or are -1.
-   */
-  record Star(List<String> qualifier, int start, int end) implements Item {}
-
-  /**
-   * @param label the alias, or else the name that MySQL derives from the text
-   */
-  record Value(Expr value, String label, boolean hasAlias) implements Item {}
-
-  record Order(Expr key, boolean ascending) {}
-
-  /**
-   * The last clauses of a query.
+   * {@code *} or {@code qualifier.*}.
    *
-   * @param limit {@link #UNLIMITED} without a limit
+   * @param start the offset of its first character in the statement
+   * @param end the offset after its last character
    */
-  record Tail(List<Order> order, int offset, int limit, List<Lock> locks) {
-    public static final int UNLIMITED = -1;
-    public static final Tail NONE = new Tail(List.of(), 0, UNLIMITED, List.of());
-
-    public boolean isLimited() {
-      return limit != UNLIMITED || offset > 0;
+  record Star(List<String> qualifier, int start, int end) implements Item {
+    public Star {
+      qualifier = List.copyOf(qualifier);
     }
+
+    /** The select list of a statement that has none in its text, such as {@code TABLE t}. */
+    public static final Star IMPLICIT = new Star(List.of(), -1, -1);
   }
 
   /**
-   * {@code FOR UPDATE} or one of its variants.
+   * {@code value [AS alias]}.
    *
-   * @param tables empty for all tables
+   * @param label the alias, or else the name that MySQL derives from the text
    */
-  record Lock(List<String> tables, boolean skipLocked, Duration timeout) {}
+  record SingleColumn(Expr value, String label, boolean hasAlias) implements Item {}
 }

@@ -5,9 +5,14 @@ import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.expression.mysql.AggregateCalls;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
-import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.FunctionCall;
+import io.arrowraft.sql.parser.tree.query.GroupConcat;
+import io.arrowraft.sql.parser.tree.query.WindowCall;
+import io.arrowraft.sql.parser.tree.query.WindowSpecification;
+import io.arrowraft.sql.parser.tree.query.WindowSpecification.FrameUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,27 +42,29 @@ import org.apache.spark.sql.types.DecimalType;
 import scala.Option;
 
 /** Binds the calls of window functions, and builds their operators. */
-record Windows(ExpressionBinder binder, Block block) {
-  Expression bind(Expr.Call call) {
-    if (block.inAggregate
-        || (block.clause != Block.Clause.SELECT && block.clause != Block.Clause.ORDER)) {
+record WindowBinder(ExpressionBinder binder, AggregateBinder aggregates, QueryBlock block) {
+  Expression bind(WindowCall written) {
+    FunctionCall call = written.function();
+    if (block.inAggregate() || !block.clause().allowsWindows()) {
       throw misplaced(call);
-    } else if (call.distinct() || !call.order().isEmpty()) {
+    } else if (call.distinct()
+        || (call instanceof GroupConcat concat && !concat.orderBy().isEmpty())) {
       throw SqlError.UNSUPPORTED.exception(
           "A window function cannot have DISTINCT or ORDER BY in its arguments.");
     }
-    Expr.Window window = expand(call.over(), 0);
-    List<SortOrder> order = binder.order(window.order());
+    WindowSpecification window = expand(written.window(), 0);
+    List<SortOrder> order = binder.order(window.orderBy());
     List<Expression> partition =
-        binder.values(window.partition()).stream().map(MySqlFunctions::groupingKey).toList();
-    return MySqlFunctions.finish(
-        binder.function(call), function -> register(call, function, window, partition, order));
+        binder.values(window.partitionBy()).stream().map(MySqlFunctions::groupingKey).toList();
+    return AggregateCalls.finish(
+        aggregates.function(call, /* inputOrder= */ List.of()),
+        function -> register(call, function, window, partition, order));
   }
 
   private Expression register(
-      Expr.Call call,
+      FunctionCall call,
       Expression given,
-      Expr.Window window,
+      WindowSpecification window,
       List<Expression> partition,
       List<SortOrder> keys) {
     Expression function = given;
@@ -72,17 +79,17 @@ record Windows(ExpressionBinder binder, Block block) {
     WindowFrame frame =
         function instanceof WindowFunction fixed && !(fixed.frame() instanceof UnspecifiedFrame$)
             ? fixed.frame()
-            : frame(window.frame(), !window.order().isEmpty());
+            : frame(window.frame(), !window.orderBy().isEmpty());
     requireExactDistances(frame, order);
     Expression whole =
         MySqlFunctions.resolve(
             call.name(),
             new WindowExpression(
                 function, new WindowSpecDefinition(seq(partition), seq(order), frame)));
-    if (Block.dependsOn(whole, block.windows)) {
+    if (block.windows().areReadBy(whole)) {
       throw misplaced(call);
     }
-    return Block.register(whole, block.windows);
+    return block.windows().register(whole);
   }
 
   /** Spark would round the distance of a {@code RANGE} frame to the scale of the sort key. */
@@ -100,62 +107,58 @@ record Windows(ExpressionBinder binder, Block block) {
     }
   }
 
-  private static SqlException misplaced(Expr.Call call) {
+  private static SqlException misplaced(FunctionCall call) {
     return SqlError.MISPLACED_WINDOW_FUNCTION.exception(
         "You cannot use the window function '%s' in this context. Compute it in a subquery.",
         call.name());
   }
 
   /** Adds the clauses of the named window that a window extends. */
-  private Expr.Window expand(Expr.Window window, int depth) {
+  private WindowSpecification expand(WindowSpecification window, int depth) {
     if (window.base() == null) {
       return window;
     }
-    Expr.Window named = block.namedWindows.isEmpty() ? null : block.namedWindows.get(window.base());
-    if (named == null || depth > block.namedWindows.size()) {
+    WindowSpecification named = block.namedWindows().get(window.base());
+    if (named == null || depth > block.namedWindows().size()) {
       throw SqlError.INVALID_WINDOW.exception(
           "Window name '%s' is not defined, or refers to itself.", window.base());
     }
-    Expr.Window base = expand(named, depth + 1);
-    if (!window.partition().isEmpty()
-        || (!window.order().isEmpty() && !base.order().isEmpty())
+    WindowSpecification base = expand(named, depth + 1);
+    if (!window.partitionBy().isEmpty()
+        || (!window.orderBy().isEmpty() && !base.orderBy().isEmpty())
         || (window.frame() != null && base.frame() != null)) {
       throw SqlError.INVALID_WINDOW.exception(
           "A window that extends '%s' can only add an order or a frame that it lacks.",
           window.base());
     }
-    return new Expr.Window(
+    return new WindowSpecification(
         null,
-        base.partition(),
-        FromColumns.concat(base.order(), window.order()),
+        base.partitionBy(),
+        FromColumns.concat(base.orderBy(), window.orderBy()),
         window.frame() == null ? base.frame() : window.frame());
   }
 
-  private WindowFrame frame(Expr.Frame frame, boolean ordered) {
+  private WindowFrame frame(WindowSpecification.Frame frame, boolean ordered) {
     Expression first = UnboundedPreceding$.MODULE$;
-    if (frame == null
-        || (!frame.rows()
-            && !ordered
-            && frame.start().distance() == null
-            && frame.end().distance() == null)) {
+    if (frame == null || (frame.unit() == FrameUnit.RANGE && !ordered && !frame.hasDistance())) {
       return ordered
           ? new SpecifiedWindowFrame(RangeFrame$.MODULE$, first, CurrentRow$.MODULE$)
           : new SpecifiedWindowFrame(RowFrame$.MODULE$, first, UnboundedFollowing$.MODULE$);
     }
     return new SpecifiedWindowFrame(
-        frame.rows() ? RowFrame$.MODULE$ : RangeFrame$.MODULE$,
+        frame.unit() == FrameUnit.ROWS ? RowFrame$.MODULE$ : RangeFrame$.MODULE$,
         bound(frame.start()),
         bound(frame.end()));
   }
 
-  private Expression bound(Expr.Bound bound) {
-    if (bound.distance() == null) {
-      return bound.direction() == 0
-          ? CurrentRow$.MODULE$
-          : bound.direction() < 0 ? UnboundedPreceding$.MODULE$ : UnboundedFollowing$.MODULE$;
-    }
-    Expression distance = binder.value(bound.distance());
-    return bound.direction() < 0 ? new UnaryMinus(distance) : distance;
+  private Expression bound(WindowSpecification.Bound bound) {
+    return switch (bound.kind()) {
+      case UNBOUNDED_PRECEDING -> UnboundedPreceding$.MODULE$;
+      case PRECEDING -> new UnaryMinus(binder.value(bound.distance()));
+      case CURRENT_ROW -> CurrentRow$.MODULE$;
+      case FOLLOWING -> binder.value(bound.distance());
+      case UNBOUNDED_FOLLOWING -> UnboundedFollowing$.MODULE$;
+    };
   }
 
   /**

@@ -9,9 +9,11 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.correlation.OuterValue;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
+import io.arrowraft.sql.expression.mysql.OperatorCalls;
 import io.arrowraft.sql.expression.mysql.TimeStringComparisons;
 import io.arrowraft.sql.optimize.PlanTrees;
-import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.LimitClause;
+import io.arrowraft.sql.parser.tree.query.QuantifiedComparison;
 import io.arrowraft.sql.parser.tree.query.Query;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,11 +69,11 @@ import scala.collection.immutable.Seq;
  * Catalyst, which turns it into a join, if only its filters refer to this block. Any other becomes
  * a {@link PerRowValue}.
  */
-final class Subqueries {
+final class SubqueryBinder {
   private final QueryBinder queries;
-  private final Block block;
+  private final QueryBlock block;
 
-  Subqueries(QueryBinder queries, Block block) {
+  SubqueryBinder(QueryBinder queries, QueryBlock block) {
     this.queries = queries;
     this.block = block;
   }
@@ -83,7 +85,7 @@ final class Subqueries {
   }
 
   private LogicalPlan bind(Query query) {
-    return queries.bind(query, block.inner());
+    return queries.bind(query, block.subqueryScope());
   }
 
   /** Returns the values of a query that has at most one row. */
@@ -115,10 +117,10 @@ final class Subqueries {
   }
 
   /** Returns an expression that is true exactly if a quantified comparison has the wanted value. */
-  Expression test(Expr.Quantified quantified, List<Expression> left, boolean wanted) {
+  Expression test(QuantifiedComparison quantified, List<Expression> left, boolean wanted) {
     LogicalPlan rows = bind(quantified.query());
     Expression decides = decides(quantified, left, rows);
-    return wanted != quantified.all()
+    return wanted != quantified.isAll()
         ? exists(new Filter(decides, rows))
         : new Not(
             exists(
@@ -127,7 +129,7 @@ final class Subqueries {
   }
 
   /** Returns the value of a quantified comparison, which may be unknown. */
-  Expression value(Expr.Quantified quantified, List<Expression> left) {
+  Expression value(QuantifiedComparison quantified, List<Expression> left) {
     LogicalPlan rows = bind(quantified.query());
     Expression decides = decides(quantified, left, rows);
     Expression decided = exists(new Filter(decides, rows));
@@ -139,24 +141,25 @@ final class Subqueries {
               Literal.TrueLiteral(),
               new If(meetsNull(quantified, left), unknown, Literal.FalseLiteral()));
     }
-    return quantified.all() ? new Not(decided) : decided;
+    return quantified.isAll() ? new Not(decided) : decided;
   }
 
   /** Returns the condition under which one row makes {@code ANY} true or {@code ALL} false. */
-  private Expression decides(Expr.Quantified quantified, List<Expression> left, LogicalPlan rows) {
+  private Expression decides(
+      QuantifiedComparison quantified, List<Expression> left, LogicalPlan rows) {
     requireColumns(left.size(), rows.output().size());
     Expression comparison =
-        MySqlFunctions.operator(
-            quantified.comparison(),
-            ExpressionBinder.asOperand(left.stream().map(block::export).toList()),
+        OperatorCalls.compare(
+            quantified.operator(),
+            ExpressionBinder.asOperand(left.stream().map(block.exported()::export).toList()),
             ExpressionBinder.asOperand(TimeStringComparisons.subqueryColumns(rows, left)));
-    return !quantified.all()
+    return !quantified.isAll()
         ? comparison
         : comparison instanceof Not not ? not.child() : new Not(comparison);
   }
 
   /** Returns whether the comparison is unknown for some row. */
-  private Expression meetsNull(Expr.Quantified quantified, List<Expression> left) {
+  private Expression meetsNull(QuantifiedComparison quantified, List<Expression> left) {
     LogicalPlan rows = bind(quantified.query());
     if (left.size() > 1 || !left.get(0).deterministic()) {
       return exists(new Filter(new IsNull(decides(quantified, left, rows)), rows));
@@ -183,14 +186,15 @@ final class Subqueries {
             (plan, outer) ->
                 new Exists(
                     plan, outer, NamedExpression.newExprId(), seq(List.of()), Option.empty()))
-        : new IsNotNull(perRow(select(PlanTrees.literal(1), QueryBinder.limit(rows, 0, 1))));
+        : new IsNotNull(
+            perRow(select(PlanTrees.literal(1), QueryBinder.limit(rows, LimitClause.of(1)))));
   }
 
   private Expression scalar(LogicalPlan rows) {
     // Catalyst needs a second join unless an aggregate is the root of the subquery.
     boolean aggregates = rows instanceof Project project && project.child() instanceof Aggregate;
     return !dependsOnChance(rows) && isJoinable(rows, true)
-        ? joined(aggregates ? CollapseProject.apply(rows) : rows, Subqueries::scalarOf)
+        ? joined(aggregates ? CollapseProject.apply(rows) : rows, SubqueryBinder::scalarOf)
         : perRow(rows);
   }
 
@@ -262,12 +266,12 @@ final class Subqueries {
   }
 
   private boolean isOwn(Expression node) {
-    return node instanceof OuterReference outer && block.exported.containsKey(outer.exprId());
+    return block.exported().contains(node);
   }
 
   /** Returns the distinct references of a plan and its subqueries to this block. */
   private List<OuterReference> references(LogicalPlan plan) {
-    return block.exported.isEmpty()
+    return block.exported().isEmpty()
         ? List.of()
         : PlanTrees.expressions(plan).stream()
             .filter(this::isOwn)
@@ -279,10 +283,10 @@ final class Subqueries {
   private boolean isJoinable(LogicalPlan plan, boolean scalar) {
     List<OuterReference> references = references(plan);
     return references.isEmpty()
-        || (block.clause != Block.Clause.OUTER_ON
-            && (!block.readsUnion || block.clause == Block.Clause.WHERE)
+        || (block.clause() != Clause.OUTER_ON
+            && (!block.readsUnion() || block.clause() == Clause.WHERE)
             && references.stream()
-                .map(each -> block.exported.get(each.exprId()))
+                .map(each -> block.exported().get(each.exprId()))
                 .allMatch(this::canMoveIntoSubquery)
             && plan.subqueriesAll().forall(inner -> references(inner).isEmpty())
             && isCorrelatedInFilters(plan, scalar));
@@ -291,21 +295,21 @@ final class Subqueries {
   /** Catalyst fails when it pushes a correlated subquery into a union (SPARK-59042). */
   static boolean exposesUnion(LogicalPlan rows) {
     return rows instanceof Union
-        || (!(rows instanceof Aggregate) && rows.children().exists(Subqueries::exposesUnion));
+        || (!(rows instanceof Aggregate) && rows.children().exists(SubqueryBinder::exposesUnion));
   }
 
   /** An expression that the block groups by must stay outside, to be recognized as a key. */
   private boolean canMoveIntoSubquery(Expression value) {
     return value instanceof Attribute
         || !(Projection.needsOwnColumn(value)
-            || (block.hasGroupBy && block.clause.allowsAggregates()));
+            || (block.hasGroupBy() && block.clause().allowsAggregates()));
   }
 
   /** Returns whether each execution has another result. A derived table is computed only once. */
   private static boolean dependsOnChance(LogicalPlan node) {
     return !(node instanceof SubqueryAlias)
         && (!node.expressions().forall(Expression::deterministic)
-            || node.children().exists(Subqueries::dependsOnChance));
+            || node.children().exists(SubqueryBinder::dependsOnChance));
   }
 
   /**
@@ -357,7 +361,7 @@ final class Subqueries {
             each ->
                 values.put(
                     each.exprId(),
-                    block.exported.get(each.exprId()).transformUp(everywhere(toOuter))));
+                    block.exported().get(each.exprId()).transformUp(everywhere(toOuter))));
     LogicalPlan plan =
         PlanTrees.transformExpressions(
             rows, part -> isOwn(part) ? values.get(((OuterReference) part).exprId()) : part);
@@ -369,7 +373,7 @@ final class Subqueries {
     List<ExprId> outerIds =
         references(rows).stream().map(OuterReference::exprId).distinct().toList();
     List<Long> ids = outerIds.stream().map(ExprId::id).toList();
-    List<Expression> arguments = outerIds.stream().map(block.exported::get).toList();
+    List<Expression> arguments = outerIds.stream().map(block.exported()::get).toList();
     LogicalPlan plan =
         PlanTrees.transformExpressions(
             rows, part -> isOwn(part) ? new OuterValue((OuterReference) part) : part);

@@ -1,0 +1,118 @@
+package io.arrowraft.sql.command.ddl;
+
+import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
+
+import io.arrowraft.sql.parser.tree.query.CollateExpression;
+import io.arrowraft.sql.parser.tree.query.DefaultOfColumn;
+import io.arrowraft.sql.parser.tree.query.ExistsPredicate;
+import io.arrowraft.sql.parser.tree.query.Expr;
+import io.arrowraft.sql.parser.tree.query.ExprVisitor;
+import io.arrowraft.sql.parser.tree.query.FullTextMatch;
+import io.arrowraft.sql.parser.tree.query.GroupConcat;
+import io.arrowraft.sql.parser.tree.query.ProposedValue;
+import io.arrowraft.sql.parser.tree.query.QuantifiedComparison;
+import io.arrowraft.sql.parser.tree.query.RowConstructor;
+import io.arrowraft.sql.parser.tree.query.SubqueryValue;
+import io.arrowraft.sql.parser.tree.query.TimestampAddExpression;
+import io.arrowraft.sql.parser.tree.query.TimestampDiffExpression;
+import io.arrowraft.sql.parser.tree.query.TrimExpression;
+import io.arrowraft.sql.parser.tree.query.VariableAssignment;
+import io.arrowraft.sql.parser.tree.query.WindowCall;
+
+/** Rejects the syntax that no default, generated column or check may contain. */
+abstract class StorableExprVisitor<R> implements ExprVisitor<R> {
+  @Override
+  public R visitPlaceholder(Expr.Placeholder node) {
+    throw unsupported("a placeholder");
+  }
+
+  @Override
+  public R visitParameter(Expr.Parameter node) {
+    throw unsupported("a placeholder");
+  }
+
+  @Override
+  public R visitSystemVariable(Expr.SystemVariable node) {
+    throw unsupported("a variable");
+  }
+
+  @Override
+  public R visitVariable(Expr.Variable node) {
+    throw unsupported("a variable");
+  }
+
+  @Override
+  public R visitVariableAssignment(VariableAssignment node) {
+    throw unsupported("a variable");
+  }
+
+  @Override
+  public R visitDefault(Expr.Default node) {
+    throw unsupported("DEFAULT");
+  }
+
+  @Override
+  public R visitDefaultOfColumn(DefaultOfColumn node) {
+    throw unsupported("DEFAULT");
+  }
+
+  @Override
+  public R visitProposedValue(ProposedValue node) {
+    throw unsupported("VALUES");
+  }
+
+  @Override
+  public R visitGroupConcat(GroupConcat node) {
+    throw unsupported("an aggregate");
+  }
+
+  @Override
+  public R visitWindowCall(WindowCall node) {
+    throw unsupported("a window function");
+  }
+
+  @Override
+  public R visitRow(RowConstructor node) {
+    throw unsupported("a row");
+  }
+
+  @Override
+  public R visitSubquery(SubqueryValue node) {
+    throw unsupported("a subquery");
+  }
+
+  @Override
+  public R visitExists(ExistsPredicate node) {
+    throw unsupported("a subquery");
+  }
+
+  @Override
+  public R visitQuantifiedComparison(QuantifiedComparison node) {
+    throw unsupported("a subquery");
+  }
+
+  @Override
+  public R visitFullTextMatch(FullTextMatch node) {
+    throw unsupported("MATCH");
+  }
+
+  @Override
+  public R visitCollate(CollateExpression node) {
+    throw unsupported("COLLATE");
+  }
+
+  @Override
+  public R visitTimestampAdd(TimestampAddExpression node) {
+    throw unsupported("TIMESTAMPADD");
+  }
+
+  @Override
+  public R visitTimestampDiff(TimestampDiffExpression node) {
+    throw unsupported("TIMESTAMPDIFF");
+  }
+
+  @Override
+  public R visitTrim(TrimExpression node) {
+    throw unsupported("TRIM with FROM");
+  }
+}
