@@ -30,7 +30,9 @@ record AggregateBinder(ExpressionBinder binder, QueryBlock block, Planning plann
 
   /** Returns the expression that reads the result of an aggregate. */
   Expression bind(FunctionCall call) {
-    Expression whole = block.withinAggregate(() -> function(call, block.inputOrder())); return AggregateCalls.finish(block.hasGroupBy() ? whole : AggregateCalls.withoutGroups(whole), this::register);
+    Expression whole = block.withinAggregate(() -> function(call, block.inputOrder()));
+    return AggregateCalls.finish(
+        block.hasGroupBy() ? whole : AggregateCalls.withoutGroups(whole), this::register);
   }
 
   /**

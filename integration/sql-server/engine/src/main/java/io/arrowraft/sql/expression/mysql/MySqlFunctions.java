@@ -3,7 +3,6 @@ package io.arrowraft.sql.expression.mysql;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
-import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.runtime.MySqlJson;
@@ -124,7 +123,6 @@ public final class MySqlFunctions {
         ? WideDecimals.withDigits(original, digits)
         : Decimals.shown(digits, List.of(original));
   }
-
 
   /** Makes the hidden digits of a quotient part of its value. */
   public static Expression withAllDigitsShown(Expression quotient) {

@@ -150,7 +150,10 @@ public final class OperatorCalls {
     }
     SqlValue value = SqlValue.ofLiteral(written);
     Literal literal = new Literal(value.value(), value.type());
-    if (written instanceof LiteralValue.Binary binary) { if (!binary.numeric()) { return ConstantOrigin.BINARY_STRING.mark(literal); }
+    if (written instanceof LiteralValue.Binary binary) {
+      if (!binary.numeric()) {
+        return ConstantOrigin.BINARY_STRING.mark(literal);
+      }
       // As a number, 0x31 is 49, although its byte spells '1'.
       literal.setTagValue(Conversions.DIGITS, true);
     }

@@ -219,10 +219,7 @@ class DialectRulesTest {
     assertThat(list(DialectRules.of(Dialect.MYSQL).functions().listFunction()))
         .filteredOn(name -> !spark.functionExists(name))
         .extracting(FunctionIdentifier::funcName)
-        .filteredOn(
-            name ->
-                !name.startsWith(Terms.INTERNAL_PREFIX)
-                    && !name.startsWith(FunctionTable.SPARK_PREFIX))
+        .filteredOn(name -> !name.startsWith(FunctionTable.SPARK_PREFIX))
         .isNotEmpty()
         .allMatch(name -> manual.contains("`" + name + "`"));
   }
