@@ -1,7 +1,7 @@
 package io.arrowraft.spark;
 
-import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
+import io.arrowraft.spark.catalog.ConnectorTable;
 import io.arrowraft.spark.catalog.UnloadableTable;
 import io.arrowraft.spark.options.ChangelogOptions;
 import io.arrowraft.spark.planner.catalyst.Trees;
@@ -222,7 +222,7 @@ public final class TikvSource
     }
   }
 
-  private ClusterTable named(CaseInsensitiveStringMap properties) {
+  private ConnectorTable named(CaseInsensitiveStringMap properties) {
     // Spark passes the options of a stream to its scan again.
     CaseInsensitiveStringMap options = ChangelogOptions.removedFrom(optionsOf(properties));
     if (ConnectorOption.TIMESTAMP_AS_OF.isSet(options)) {
@@ -247,7 +247,7 @@ public final class TikvSource
           version.isPresent()
               ? tables.loadTable(identifier, version.get())
               : tables.loadTable(identifier);
-      return ((ClusterTable) table).withOptions(options);
+      return ((ConnectorTable) table).withOptions(options);
     } catch (NoSuchTableException none) {
       throw TikvException.of(
           TikvException.Code.INVALID_OPTION,

@@ -18,6 +18,8 @@ import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.ClusterLocation;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
+import io.arrowraft.spark.planner.table.TimeTravel;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -74,7 +76,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
 
   /** Connects to the cluster. Overridden in tests. */
   TikvCluster connect(ClusterLocation location) {
-    TikvCluster connected = ConnectedCluster.at(location);
+    TikvCluster connected = ConnectedCluster.ofApplication(location);
     // The listener closes the client when the application ends.
     RunningQueries.of(SparkSession.active().sparkContext());
     return connected;
@@ -122,7 +124,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
   /** Implements {@code VERSION AS OF n}, where {@code n} is a raw cluster timestamp. */
   @Override
   public Table loadTable(Identifier identifier, String version) throws NoSuchTableException {
-    return tableOrView(identifier, OptionalLong.of(TikvTable.parseVersion(version)));
+    return tableOrView(identifier, OptionalLong.of(TimeTravel.parseVersion(version)));
   }
 
   /**
@@ -227,7 +229,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
     return (namespace.length == 0
             ? cluster.tables()
             : cluster.tables(names().existingNamespace(namespace)))
-        .stream().map(NameResolver::identifier).toArray(Identifier[]::new);
+        .stream().map(SparkIdentifiers::of).toArray(Identifier[]::new);
   }
 
   @Override
@@ -340,7 +342,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
     TableName renamed = table(from, OptionalLong.empty()).tableSchema().tableName();
     TableName target = names().newName(to);
     if (names().isTaken(renamed, target)) {
-      throw new TableAlreadyExistsException(NameResolver.identifier(target));
+      throw new TableAlreadyExistsException(SparkIdentifiers.of(target));
     }
     cluster.catalog().rename(renamed, target);
   }
@@ -352,7 +354,7 @@ public class TikvTableCatalog implements NamespaceSupport, StagingTableCatalog, 
 
   private TikvTable named(String text) {
     try {
-      return table(NameResolver.identifier(TableName.parse(text)), OptionalLong.empty());
+      return table(SparkIdentifiers.of(TableName.parse(text)), OptionalLong.empty());
     } catch (SchemaException | NoSuchTableException none) {
       throw TikvException.of(
           TikvException.Code.INVALID_REQUEST,

@@ -16,8 +16,10 @@ import io.arrowraft.kv.coprocessor.ReplicaRouting;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.cluster.KeyValueSource;
+import io.arrowraft.spark.cluster.SparkScanHost;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.cluster.history.ClusterHistory;
+import io.arrowraft.spark.planner.cluster.ScanHost;
 import io.arrowraft.spark.planner.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.planner.columnar.BatchSource;
 import io.arrowraft.spark.planner.columnar.ReadTask;
@@ -445,6 +447,11 @@ public final class FakeTikvCluster implements TikvCluster {
   @Override
   public KeyValueSource pairs(KeySpace space) {
     throw new UnsupportedOperationException("the fake has tables only");
+  }
+
+  @Override
+  public ScanHost host() {
+    return new SparkScanHost();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.arrowraft.config.TlsSettings;
 import io.arrowraft.pd.client.ZoneLabel;
 import io.arrowraft.rpc.budget.ConnectionBudget;
 import io.arrowraft.runtime.threads.SystemTime;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.connection.SharedClients;
 import io.arrowraft.spark.planner.options.ClusterLocation;
 import io.arrowraft.sql.bind.MySqlPlanner;
@@ -18,6 +19,9 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.execute.local.LocalExecutor;
 import io.arrowraft.sql.execute.route.QueryRouter;
+import io.arrowraft.sql.execute.route.spark.ConnectorBulkWriter;
+import io.arrowraft.sql.execute.route.spark.ConnectorCatalogProvider;
+import io.arrowraft.sql.execute.route.spark.ConnectorChangeQueries;
 import io.arrowraft.sql.execute.write.WriteExecutor;
 import io.arrowraft.sql.optimize.SqlPlanner;
 import io.arrowraft.sql.optimize.dml.SparkPlanner;
@@ -26,6 +30,7 @@ import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.SessionRegistry;
 import io.arrowraft.sql.session.SqlUser;
+import io.arrowraft.sql.spi.EngineServices;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -74,7 +79,13 @@ public final class SqlEngine implements AutoCloseable {
     // leases.
     AsyncClient client = SharedClients.instance().retain(location).client();
     try {
-      return new SqlEngine(new EngineContext(settings, location, client, meters));
+      ConnectedReader cluster = ConnectedReader.at(location);
+      EngineServices services =
+          new EngineServices(
+              new ConnectorCatalogProvider(cluster),
+              new ConnectorChangeQueries(cluster),
+              new ConnectorBulkWriter(cluster, client));
+      return new SqlEngine(new EngineContext(settings, location, client, meters, services));
     } catch (RuntimeException failure) {
       SharedClients.instance().release(location);
       throw failure;

@@ -1,12 +1,12 @@
 package io.arrowraft.spark.catalog;
 
-import org.apache.spark.sql.connector.catalog.TableCatalog;
+import io.arrowraft.spark.planner.table.ClusterTableCatalog;
 
 /**
  * Interface that lets Catalyst rules recognize the connector's catalogs without depending on the
  * root package.
  */
-public interface ConnectorCatalog extends TableCatalog {
+public interface ConnectorCatalog extends ClusterTableCatalog {
   /** Name of the catalog class that Spark 4.1 cannot load. */
   String TRANSACTIONAL = "io.arrowraft.spark.TransactionalTikvCatalog";
 

@@ -7,6 +7,8 @@ import io.arrowraft.spark.keyvalue.KeyValueScanBuilder;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.table.ReadableTable;
+import io.arrowraft.spark.planner.table.TimeTravel;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -27,7 +29,7 @@ public record KeyValueView(
     Identifier identifier,
     CaseInsensitiveStringMap catalogOptions,
     OptionalLong timeTravel)
-    implements ClusterTable {
+    implements ConnectorTable {
   private static final Map<String, KeySpace> SPACES =
       Map.of("system.raw_kv", KeySpace.RAW, "system.txn_kv", KeySpace.TRANSACTIONAL);
 
@@ -69,8 +71,8 @@ public record KeyValueView(
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap relationOptions) {
     TikvReadOptions options =
-        TikvReadOptions.of(TikvTable.options(catalogOptions, relationOptions));
-    QueryTimestamp timestamp = TikvTable.timestamp(cluster, timeTravel, options, relationOptions);
+        TikvReadOptions.of(ReadableTable.options(catalogOptions, relationOptions));
+    QueryTimestamp timestamp = TimeTravel.timestamp(cluster, timeTravel, options, relationOptions);
     KeySpace space = SPACES.get(name());
     if (space == KeySpace.RAW && timestamp.isUserSpecified()) {
       throw TikvException.of(
@@ -81,6 +83,6 @@ public record KeyValueView(
               + timestamp.value()
               + " because raw key-value pairs are not versioned. Read it without time travel.");
     }
-    return new KeyValueScanBuilder(space, timestamp, options);
+    return new KeyValueScanBuilder(cluster.pairs(space), timestamp, options);
   }
 }

@@ -23,10 +23,6 @@ import org.apache.spark.sql.connector.catalog.Identifier;
  * @param timestamp the timestamp at which tables and views are looked up; empty for the present
  */
 public record NameResolver(String catalog, TikvCluster cluster, OptionalLong timestamp) {
-  /** Returns the identifier of a stored name. */
-  public static Identifier identifier(TableName name) {
-    return Identifier.of(new String[] {name.namespace()}, name.name());
-  }
 
   private static Optional<TableName> parse(Identifier identifier) {
     if (identifier.namespace().length != 1) {

@@ -1,6 +1,5 @@
 package io.arrowraft.spark.catalog;
 
-import io.arrowraft.spark.planner.ddl.PartitionClauses;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.spark.write.PartitionFilter;
@@ -21,7 +20,6 @@ import org.apache.spark.sql.classic.Dataset;
 import org.apache.spark.sql.classic.ExpressionUtils;
 import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.connector.catalog.SupportsAtomicPartitionManagement;
-import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
@@ -31,20 +29,14 @@ import org.apache.spark.unsafe.types.UTF8String;
 import scala.Option;
 
 /**
- * Reports a table's {@code PARTITIONED BY} or {@code CLUSTER BY} clause and lists its partitions. A
- * partition is the set of rows with equal values in those columns. It has no metadata, so it exists
- * exactly as long as it has rows.
+ * Lists the partitions of a table with {@code PARTITIONED BY}. A partition is the set of rows with
+ * equal values in those columns. It has no metadata, so it exists exactly as long as it has rows.
  */
 interface PartitionedTable extends SupportsAtomicPartitionManagement {
   TableSchema tableSchema();
 
   /** Returns the table as Spark sees it. */
   TableMapping mapping();
-
-  @Override
-  default Transform[] partitioning() {
-    return PartitionClauses.of(tableSchema());
-  }
 
   @Override
   default StructType partitionSchema() {

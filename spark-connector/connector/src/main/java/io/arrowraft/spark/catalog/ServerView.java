@@ -5,6 +5,7 @@ import io.arrowraft.spark.planner.ddl.FailingQuery;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableName;
@@ -88,7 +89,7 @@ final class ServerView {
     return input.isView()
         ? names
             .find(
-                NameResolver.identifier(input.relation()),
+                SparkIdentifiers.of(input.relation()),
                 name -> names.cluster().view(name, names.timestamp()))
             .map(ViewConditions::signatureOf)
         : column(input).map(ViewConditions::signatureOf);
@@ -132,7 +133,7 @@ final class ServerView {
 
   private Optional<TableMapping> load(TableName name) {
     try {
-      return Optional.of(((TikvTable) catalog.loadTable(NameResolver.identifier(name))).mapping());
+      return Optional.of(((TikvTable) catalog.loadTable(SparkIdentifiers.of(name))).mapping());
     } catch (NoSuchTableException dropped) {
       return Optional.empty();
     }

@@ -14,6 +14,7 @@ import io.arrowraft.spark.planner.ddl.TableProperties;
 import io.arrowraft.spark.planner.error.ClusterFailures;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.table.ReadableTable;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.write.ImportWrite;
 import io.arrowraft.table.Partitioning;
@@ -118,7 +119,7 @@ public final class StagedTikvTable implements StagedTable, SupportsWrite {
   @Override
   public WriteBuilder newWriteBuilder(LogicalWriteInfo write) {
     TikvWriteOptions options =
-        TikvWriteOptions.of(TikvTable.options(catalogOptions, write.options()));
+        TikvWriteOptions.of(ReadableTable.options(catalogOptions, write.options()));
     if (options.replaceWhere().isPresent()
         && mode != Mode.CREATE
         && cluster.table(name).isPresent()) {

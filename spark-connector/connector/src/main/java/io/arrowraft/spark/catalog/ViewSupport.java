@@ -4,6 +4,7 @@ import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
 import java.util.Arrays;
@@ -69,9 +70,7 @@ public interface ViewSupport extends ConnectorCatalog, RelationCatalog {
     if (namespace.length > 0) {
       names().existingNamespace(namespace);
     }
-    return names().views(namespace).stream()
-        .map(NameResolver::identifier)
-        .toArray(Identifier[]::new);
+    return names().views(namespace).stream().map(SparkIdentifiers::of).toArray(Identifier[]::new);
   }
 
   /** Lists tables and views in name order, without loading each table as Spark would. */
@@ -158,7 +157,7 @@ public interface ViewSupport extends ConnectorCatalog, RelationCatalog {
     TableName source = names.resolve(from).orElseThrow(() -> new NoSuchViewException(from));
     TableName target = names.newName(to);
     if (names.isTaken(source, target)) {
-      throw new ViewAlreadyExistsException(NameResolver.identifier(target));
+      throw new ViewAlreadyExistsException(SparkIdentifiers.of(target));
     }
     if (!stored().renameView(source, target)) {
       throw new NoSuchViewException(from);

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.changelog;
 
-import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.error.TikvException;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
@@ -16,8 +16,7 @@ import org.apache.spark.sql.connector.read.PartitionReaderFactory;
  * @param upTo end of the interval, inclusive
  * @param read holds the service safe point
  */
-record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read read)
-    implements Batch {
+record ChangeBatch(ChangePlan plan, long after, long upTo, SnapshotRead read) implements Batch {
   static ChangeBatch of(ChangePlan plan, ChangeInterval interval, QueryTimestamp end) {
     TikvCluster cluster = plan.cluster();
     if (interval.after().isEmpty()) {
@@ -39,7 +38,7 @@ record ChangeBatch(ChangePlan plan, long after, long upTo, RunningQueries.Read r
     }
     QueryTimestamp oldest = QueryTimestamp.fixed(cluster, after);
     return new ChangeBatch(
-        plan, after, upTo, new RunningQueries.Read(cluster, oldest, plan.options().read().hold()));
+        plan, after, upTo, new SnapshotRead(cluster, oldest, plan.options().read().hold()));
   }
 
   @Override

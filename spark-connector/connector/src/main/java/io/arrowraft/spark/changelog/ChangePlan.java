@@ -9,9 +9,9 @@ import io.arrowraft.spark.changelog.reader.ChangeSource;
 import io.arrowraft.spark.changelog.reader.ChangeTask;
 import io.arrowraft.spark.changelog.reader.InsertedRows;
 import io.arrowraft.spark.changelog.reader.TikvChangeReader;
-import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.ChangelogOptions;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.cluster.TaskLocality;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.NativeTypes;
@@ -141,7 +141,7 @@ record ChangePlan(
    *
    * @param read protects the versions from garbage collection; null if the caller protects them
    */
-  InputPartition[] tasks(TableHistory.Route route, RunningQueries.Read read) {
+  InputPartition[] tasks(TableHistory.Route route, SnapshotRead read) {
     return route.spans().stream()
         .flatMap(span -> parts(span, TableKeys.tableRange(span.tableId()), read))
         .toArray(InputPartition[]::new);
@@ -155,7 +155,7 @@ record ChangePlan(
         .toArray(InputPartition[]::new);
   }
 
-  private Stream<Part> parts(TableHistory.Span span, KeyRange keys, RunningQueries.Read read) {
+  private Stream<Part> parts(TableHistory.Span span, KeyRange keys, SnapshotRead read) {
     List<RegionPlan.Part> parts =
         RegionPlan.of(cluster.regions(List.of(keys)), options.read().partitionBytes()).parts();
     if (parts.size() > 1
@@ -197,9 +197,9 @@ record ChangePlan(
     private final List<String> hosts;
 
     /** Protects the versions that the task reads from garbage collection. Null on executors. */
-    private final transient RunningQueries.Read read;
+    private final transient SnapshotRead read;
 
-    Part(ChangeTask task, List<String> hosts, RunningQueries.Read read) {
+    Part(ChangeTask task, List<String> hosts, SnapshotRead read) {
       this.task = task;
       this.hosts = hosts;
       this.read = read;
@@ -211,7 +211,7 @@ record ChangePlan(
      */
     @Override
     public String[] preferredLocations() {
-      Optional.ofNullable(read).ifPresent(RunningQueries.Read::onTaskScheduled);
+      Optional.ofNullable(read).ifPresent(SnapshotRead::onTaskScheduled);
       return TaskLocality.preferredHosts(hosts);
     }
   }

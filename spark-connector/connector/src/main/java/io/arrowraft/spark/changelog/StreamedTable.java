@@ -6,6 +6,7 @@ import io.arrowraft.spark.planner.error.ClusterFailures;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.table.TimeTravel;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -94,7 +95,7 @@ public record StreamedTable(TikvTable table, StructType output) implements Suppo
     // Version 0 is how users of Delta Lake request the whole table.
     return version == null || isLatest || version.trim().equals("0")
         ? OptionalLong.empty()
-        : OptionalLong.of(TikvTable.parseVersion(version) - 1);
+        : OptionalLong.of(TimeTravel.parseVersion(version) - 1);
   }
 
   private RuntimeException invalid(String reason) {

@@ -1,6 +1,5 @@
 package io.arrowraft.spark.changelog;
 
-import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.reader.ChangeRows;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.ChangelogOptions;
@@ -10,6 +9,7 @@ import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.options.NativeTypes;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
+import io.arrowraft.spark.planner.table.TimeTravel;
 import io.arrowraft.spark.planner.types.MappedColumn;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.planner.types.TableMapping;
@@ -126,12 +126,12 @@ public record TikvChangelog(
 
   private static ChangeInterval interval(TikvCluster cluster, ChangelogRange range) {
     if (range instanceof ChangelogRange.VersionRange versions) {
-      long from = TikvTable.parseVersion(versions.startingVersion());
+      long from = TimeTravel.parseVersion(versions.startingVersion());
       return new ChangeInterval(
           OptionalLong.of(versions.startingBoundInclusive() ? from - 1 : from),
           versions
               .endingVersion()
-              .map(TikvTable::parseVersion)
+              .map(TimeTravel::parseVersion)
               .map(to -> OptionalLong.of(versions.endingBoundInclusive() ? to : to - 1))
               .orElse(OptionalLong.empty()));
     }
@@ -225,7 +225,7 @@ public record TikvChangelog(
           "The options '%s' and '%s' apply only to readStream.table. Filter changes by _change_type instead."
               .formatted(ConnectorOption.SKIP_CHANGE_COMMITS, ConnectorOption.IGNORE_DELETES));
     }
-    QueryTimestamp end = TikvTable.timestamp(cluster, range.upTo(), parsed.read(), options);
+    QueryTimestamp end = TimeTravel.timestamp(cluster, range.upTo(), parsed.read(), options);
     return new ChangelogScanBuilder(cluster, schema, range, parsed, end);
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.cluster;
 
+import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.options.HoldTimes;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -29,8 +30,8 @@ final class IdlePlans {
   /** Registers service safe points. */
   @FunctionalInterface
   interface SafePointRegistrar {
-    CompletableFuture<TikvCluster.Hold> registration(
-        TikvCluster cluster, long timestamp, HoldTimes times);
+    CompletableFuture<ClusterReader.Hold> registration(
+        ClusterReader cluster, long timestamp, HoldTimes times);
   }
 
   /**
@@ -38,7 +39,7 @@ final class IdlePlans {
    *
    * @param plans weakly referenced plans; an entry disappears when the JVM garbage collects it
    */
-  record Plans(TikvCluster cluster, long timestamp, HoldTimes times, Set<?> plans) {}
+  record Plans(ClusterReader cluster, long timestamp, HoldTimes times, Set<?> plans) {}
 
   private record Idle(Plans plans, long sinceNanos) {
     boolean isExpired(long nowNanos) {
@@ -49,14 +50,14 @@ final class IdlePlans {
   private static final class Cluster {
     private final TreeMap<Long, Idle> byTimestamp = new TreeMap<>();
     private long safePointTimestamp;
-    private CompletableFuture<TikvCluster.Hold> registration;
+    private CompletableFuture<ClusterReader.Hold> registration;
 
     /**
      * Adopts a new service safe point and releases the previous one once the registration
      * completes.
      */
-    void replaceSafePoint(long timestamp, CompletableFuture<TikvCluster.Hold> taken) {
-      CompletableFuture<TikvCluster.Hold> before = registration;
+    void replaceSafePoint(long timestamp, CompletableFuture<ClusterReader.Hold> taken) {
+      CompletableFuture<ClusterReader.Hold> before = registration;
       safePointTimestamp = timestamp;
       registration = taken;
       if (before != null) {
@@ -69,8 +70,8 @@ final class IdlePlans {
     this.registrar = registrar;
   }
 
-  private static void release(CompletableFuture<TikvCluster.Hold> registration) {
-    registration.thenAccept(TikvCluster.Hold::close);
+  private static void release(CompletableFuture<ClusterReader.Hold> registration) {
+    registration.thenAccept(ClusterReader.Hold::close);
   }
 
   /**
@@ -78,7 +79,7 @@ final class IdlePlans {
    *
    * @param registration the query's service safe point; this object takes ownership of it
    */
-  void add(Plans plans, CompletableFuture<TikvCluster.Hold> registration, long nowNanos) {
+  void add(Plans plans, CompletableFuture<ClusterReader.Hold> registration, long nowNanos) {
     if (plans.times().idle().isZero() || plans.plans().isEmpty()) {
       release(registration);
       return;

@@ -3,7 +3,8 @@ package io.arrowraft.spark.cluster;
 import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.SystemTime;
-import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.cluster.connection.SharedClients;
 import io.arrowraft.spark.planner.error.ClusterFailures;
 import io.arrowraft.spark.planner.error.TikvException;
@@ -43,10 +44,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Spark plans the tasks of a Dataset only once. When it reruns them, for a second action or to
  * recompute lost cache partitions, only the scheduler is involved: it calls each task's {@code
- * preferredLocations} and then submits the stage. {@link Read} turns that call into an event, which
- * reaches this listener just before the stage event. The safe point is then registered while the
- * stage starts and is held until the enclosing query ends or, if there is none, until the stage
- * ends.
+ * preferredLocations} and then submits the stage. {@link SnapshotRead} turns that call into an
+ * event, which reaches this listener just before the stage event. The safe point is then registered
+ * while the stage starts and is held until the enclosing query ends or, if there is none, until the
+ * stage ends.
  *
  * <p>A finished query transfers its safe point to {@link IdlePlans}, because its plan may run
  * again.
@@ -72,7 +73,7 @@ public final class RunningQueries extends SparkListener {
    * Reads scheduled in a stage whose submission event has not arrived yet. Confined to the listener
    * thread.
    */
-  private final Set<Read> scheduled = new LinkedHashSet<>();
+  private final Set<SnapshotRead> scheduled = new LinkedHashSet<>();
 
   private record Versions(String cluster, long timestamp) {}
 
@@ -82,11 +83,11 @@ public final class RunningQueries extends SparkListener {
    * @param plans weakly referenced plans that read at this timestamp
    */
   private record Held(
-      TikvCluster cluster,
+      ClusterReader cluster,
       HoldTimes times,
-      CompletableFuture<TikvCluster.Hold> registration,
+      CompletableFuture<ClusterReader.Hold> registration,
       Set<User> users,
-      Set<Read> plans) {}
+      Set<SnapshotRead> plans) {}
 
   /** A query or stage for which a timestamp is held. */
   private sealed interface User permits Query, Stage {}
@@ -95,46 +96,14 @@ public final class RunningQueries extends SparkListener {
 
   private record Stage(int id) implements User {}
 
-  /** The cluster and timestamp that the tasks of a scan read. */
-  public static final class Read {
-    private final TikvCluster cluster;
-    private final QueryTimestamp timestamp;
-    private final HoldTimes times;
-    private final AtomicBoolean announced = new AtomicBoolean();
-
-    /**
-     * The Spark context in which the scan's tasks were planned. Null before planning, and always
-     * null if service safe points are disabled.
-     */
-    private volatile SparkContext plannedIn;
-
-    public Read(TikvCluster cluster, QueryTimestamp timestamp, HoldTimes times) {
-      this.cluster = cluster;
-      this.timestamp = timestamp;
-      this.times = times;
-    }
-
-    /** Protects the timestamp in the host of the scan. Called when the scan's tasks are planned. */
-    public void protect() {
-      cluster.host().protect(this);
-    }
-
-    /**
-     * Reports that some of the scan's tasks are about to run. Called by Spark's scheduler, so it
-     * must not block.
-     */
-    public void onTaskScheduled() {
-      if (plannedIn != null && announced.compareAndSet(false, true)) {
-        plannedIn.listenerBus().post(new TasksScheduled(this));
-      }
-    }
-
-    private Versions versions() {
-      return new Versions(cluster.address(), timestamp.value());
-    }
-  }
-
-  private record TasksScheduled(Read read) implements SparkListenerEvent {
+  /**
+   * Reports that tasks of a scan are about to run.
+   *
+   * @param queued set while the event is in the listener bus, so that a stage does not post one for
+   *     each task
+   */
+  private record TasksScheduled(SnapshotRead read, AtomicBoolean queued)
+      implements SparkListenerEvent {
     @Override
     public boolean logEvent() {
       return false;
@@ -165,11 +134,17 @@ public final class RunningQueries extends SparkListener {
    * @throws RuntimeException a {@link TikvException} if the timestamp has already been garbage
    *     collected
    */
-  public void onTasksPlanned(Read read) {
-    if (read.times.atMost().isZero()) {
+  public void onTasksPlanned(SnapshotRead read) {
+    if (read.times().atMost().isZero()) {
       return;
     }
-    read.plannedIn = context;
+    TasksScheduled event = new TasksScheduled(read, new AtomicBoolean());
+    read.setScheduleListener(
+        () -> {
+          if (event.queued().compareAndSet(false, true)) {
+            context.listenerBus().post(event);
+          }
+        });
     Optional<Query> query = query(context::getLocalProperty);
     if (query.isEmpty()) {
       return;
@@ -202,8 +177,8 @@ public final class RunningQueries extends SparkListener {
         .map(id -> new Query(Long.parseLong(id)));
   }
 
-  private synchronized CompletableFuture<TikvCluster.Hold> hold(Read read, User user) {
-    Versions versions = read.versions();
+  private synchronized CompletableFuture<ClusterReader.Hold> hold(SnapshotRead read, User user) {
+    Versions versions = new Versions(read.cluster().address(), read.timestamp());
     Held known = held.get(versions);
     if (known != null && !known.registration().isCompletedExceptionally()) {
       known.users().add(user);
@@ -212,9 +187,9 @@ public final class RunningQueries extends SparkListener {
     }
     Held created =
         new Held(
-            read.cluster,
-            read.times,
-            registration(read.cluster, versions.timestamp(), read.times),
+            read.cluster(),
+            read.times(),
+            registration(read.cluster(), versions.timestamp(), read.times()),
             new HashSet<>(Set.of(user)),
             Collections.newSetFromMap(new WeakHashMap<>()));
     created.plans().add(read);
@@ -222,8 +197,8 @@ public final class RunningQueries extends SparkListener {
     return created.registration();
   }
 
-  private CompletableFuture<TikvCluster.Hold> registration(
-      TikvCluster cluster, long timestamp, HoldTimes times) {
+  private CompletableFuture<ClusterReader.Hold> registration(
+      ClusterReader cluster, long timestamp, HoldTimes times) {
     String service =
         "spark-"
             + context.applicationId()
@@ -237,9 +212,9 @@ public final class RunningQueries extends SparkListener {
 
   @Override
   public void onOtherEvent(SparkListenerEvent event) {
-    if (event instanceof TasksScheduled out) {
-      out.read().announced.set(false);
-      scheduled.add(out.read());
+    if (event instanceof TasksScheduled tasks) {
+      tasks.queued().set(false);
+      scheduled.add(tasks.read());
     } else if (event instanceof SparkListenerSQLExecutionEnd end) {
       ended(new Query(end.executionId()));
     }
@@ -255,7 +230,7 @@ public final class RunningQueries extends SparkListener {
         query(name -> properties == null ? null : properties.getProperty(name))
             .map(User.class::cast)
             .orElseGet(() -> new Stage(submitted.stageInfo().stageId()));
-    for (Read read : scheduled) {
+    for (SnapshotRead read : scheduled) {
       try {
         hold(read, user)
             .whenComplete(

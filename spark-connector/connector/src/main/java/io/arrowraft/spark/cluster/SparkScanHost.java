@@ -1,6 +1,7 @@
 package io.arrowraft.spark.cluster;
 
 import io.arrowraft.spark.planner.cluster.ScanHost;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import org.apache.spark.sql.SparkSession;
 
 /** Runs scans in the Spark application that is active on the calling thread. */
@@ -21,7 +22,7 @@ public final class SparkScanHost implements ScanHost {
   }
 
   @Override
-  public void protect(RunningQueries.Read read) {
+  public void protect(SnapshotRead read) {
     RunningQueries.of(SparkSession.active().sparkContext()).onTasksPlanned(read);
   }
 }

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions;
 
-import io.arrowraft.spark.catalog.ClusterTable;
+import io.arrowraft.spark.catalog.ConnectorTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -16,10 +16,10 @@ public final class ChangeFeedOptionRule extends Rule<LogicalPlan> {
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
     for (LogicalPlan leaf : Trees.list(plan.collectLeaves())) {
-      if (leaf instanceof DataSourceV2Relation batch && batch.table() instanceof ClusterTable) {
+      if (leaf instanceof DataSourceV2Relation batch && batch.table() instanceof ConnectorTable) {
         TikvReadOptions.rejectReadChangeFeed(batch.options());
       } else if (leaf instanceof StreamingRelationV2 stream
-          && stream.table() instanceof ClusterTable) {
+          && stream.table() instanceof ConnectorTable) {
         TikvReadOptions.rejectReadChangeFeed(stream.extraOptions());
       }
     }

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions;
 
-import io.arrowraft.spark.catalog.ClusterTable;
+import io.arrowraft.spark.catalog.ConnectorTable;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.TikvSample;
@@ -76,7 +76,8 @@ public final class RandomSplitRule extends Rule<LogicalPlan> {
             && Trees.list(done.partitionExpressions()).equals(orderable))
         && sort.exists(
             node ->
-                node instanceof DataSourceV2Relation read && read.table() instanceof ClusterTable);
+                node instanceof DataSourceV2Relation read
+                    && read.table() instanceof ConnectorTable);
   }
 
   private LogicalPlan stableSample(Sample part, Sort sort) {

@@ -1,8 +1,7 @@
 package io.arrowraft.spark.extensions;
 
-import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.catalog.NameResolver;
+import io.arrowraft.spark.catalog.ConnectorTable;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.changelog.ChangeFeed;
 import io.arrowraft.spark.cluster.ExtensionsMarker;
@@ -10,6 +9,7 @@ import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.planner.scan.StampedOptions;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.spark.write.TikvRowLevelOperation;
 import io.arrowraft.spark.write.WriteStatement;
 import java.util.ArrayList;
@@ -92,12 +92,12 @@ public final class ReadTimestampRule extends Rule<LogicalPlan> implements Extens
 
     @Override
     public boolean isDefinedAt(LogicalPlan plan) {
-      return isOf(ClusterTable.class, plan)
+      return isOf(ConnectorTable.class, plan)
           || (plan instanceof DataSourceV2Relation read && ChangeFeed.of(read.table()).isPresent())
           || (plan instanceof V2WriteCommand write && isOf(TikvTable.class, write.table()));
     }
 
-    private static boolean isOf(Class<? extends ClusterTable> kind, Object relation) {
+    private static boolean isOf(Class<? extends ConnectorTable> kind, Object relation) {
       return relation instanceof DataSourceV2Relation known && kind.isInstance(known.table());
     }
 
@@ -118,9 +118,9 @@ public final class ReadTimestampRule extends Rule<LogicalPlan> implements Extens
     private DataSourceV2Relation read(DataSourceV2Relation relation) {
       Optional<ChangeFeed> feed = ChangeFeed.of(relation.table());
       Table table =
-          feed.isPresent() ? relation.table() : ((ClusterTable) relation.table()).forRead();
+          feed.isPresent() ? relation.table() : ((ConnectorTable) relation.table()).forRead();
       TikvCluster cluster =
-          feed.isPresent() ? feed.get().cluster() : ((ClusterTable) table).cluster();
+          feed.isPresent() ? feed.get().cluster() : ((ConnectorTable) table).cluster();
       return relation.copy(
           table,
           relation.output(),
@@ -134,7 +134,7 @@ public final class ReadTimestampRule extends Rule<LogicalPlan> implements Extens
     private static Option<Identifier> storedIdentifier(DataSourceV2Relation relation) {
       return relation.catalog().exists(ConnectorCatalog.class::isInstance)
               && relation.table() instanceof TikvTable table
-          ? Option.apply(NameResolver.identifier(table.tableSchema().tableName()))
+          ? Option.apply(SparkIdentifiers.of(table.tableSchema().tableName()))
           : relation.identifier();
     }
 

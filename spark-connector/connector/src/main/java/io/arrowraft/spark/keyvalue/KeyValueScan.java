@@ -5,8 +5,8 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.cluster.KeyValueSource;
-import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.columnar.ReadTask;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.spark.planner.scan.TikvInputPartition;
@@ -53,8 +53,7 @@ public record KeyValueScan(
 
   @Override
   public InputPartition[] planInputPartitions() {
-    RunningQueries.Read read =
-        new RunningQueries.Read(timestamp.cluster(), timestamp, options.hold());
+    SnapshotRead read = new SnapshotRead(timestamp.cluster(), timestamp, options.hold());
     if (pairs.space() == KeySpace.TRANSACTIONAL) {
       read.protect();
     }

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.keyvalue;
 
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.kv.region.KeySpace;
+import io.arrowraft.spark.cluster.KeyValueSource;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.spark.planner.pushdown.OrderedPushDown;
@@ -16,14 +16,15 @@ import org.apache.spark.sql.types.StructType;
  * only if the query uses them.
  */
 public final class KeyValueScanBuilder implements OrderedPushDown, SupportsPushDownRequiredColumns {
-  private final KeySpace space;
+  private final KeyValueSource pairs;
   private final QueryTimestamp timestamp;
   private final TikvReadOptions options;
   private List<KeyRange> ranges = List.of(KeyRange.ALL);
   private StructType columns = KeyValueScan.COLUMNS;
 
-  public KeyValueScanBuilder(KeySpace space, QueryTimestamp timestamp, TikvReadOptions options) {
-    this.space = space;
+  public KeyValueScanBuilder(
+      KeyValueSource pairs, QueryTimestamp timestamp, TikvReadOptions options) {
+    this.pairs = pairs;
     this.timestamp = timestamp;
     this.options = options;
   }
@@ -48,6 +49,6 @@ public final class KeyValueScanBuilder implements OrderedPushDown, SupportsPushD
 
   @Override
   public Scan build() {
-    return new KeyValueScan(timestamp.cluster().pairs(space), ranges, columns, timestamp, options);
+    return new KeyValueScan(pairs, ranges, columns, timestamp, options);
   }
 }

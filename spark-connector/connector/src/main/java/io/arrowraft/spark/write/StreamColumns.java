@@ -2,7 +2,6 @@ package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.planner.ddl.GeneratedValues;
 import io.arrowraft.spark.planner.error.TikvException;
-import io.arrowraft.spark.planner.types.MappedAssignment;
 import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;

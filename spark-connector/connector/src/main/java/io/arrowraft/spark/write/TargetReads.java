@@ -3,6 +3,7 @@ package io.arrowraft.spark.write;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.options.HoldTimes;
 import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.spark.write.transaction.TableRead;
@@ -71,7 +72,7 @@ public final class TargetReads {
 
   private TableRead pin(TikvScan scan) {
     RunningQueries.of(SparkSession.active().sparkContext())
-        .onTasksPlanned(new RunningQueries.Read(cluster, scan.timestamp(), hold));
+        .onTasksPlanned(new SnapshotRead(cluster, scan.timestamp(), hold));
     return new TableRead(target, scan.schema().tableId(), scan.timestamp().value());
   }
 }

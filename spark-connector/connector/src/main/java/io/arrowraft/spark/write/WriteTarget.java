@@ -1,18 +1,23 @@
 package io.arrowraft.spark.write;
 
+import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.spark.cluster.RunningQueries;
 import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.options.TikvWriteOptions;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
+import io.arrowraft.spark.planner.ddl.AlterTableTranslator;
 import io.arrowraft.spark.planner.ddl.SchemaMerge;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.TableSchema;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.catalog.Table;
+import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.types.StructType;
 
 /**
@@ -64,7 +69,7 @@ public record WriteTarget(
             .filter(now -> now.tableId() == schema.tableId())
             .orElseThrow(this::altered);
     StructType planned = SparkTypes.schema(schema);
-    TableSchema merged = SchemaMerge.apply(cluster, stored, planned);
+    TableSchema merged = mergeSchema(stored, planned);
     if (!SparkTypes.schema(merged).equals(planned)) {
       throw altered();
     }
@@ -81,7 +86,7 @@ public record WriteTarget(
     }
     return with(
         options.mergeSchema()
-            ? SchemaMerge.apply(cluster, stored, StreamColumns.stored(with(stored), rows))
+            ? mergeSchema(stored, StreamColumns.stored(with(stored), rows))
             : stored);
   }
 
@@ -139,10 +144,33 @@ public record WriteTarget(
 
   private void hold(QueryTimestamp timestamp) {
     RunningQueries.of(SparkSession.active().sparkContext())
-        .onTasksPlanned(new RunningQueries.Read(cluster, timestamp, options.hold()));
+        .onTasksPlanned(new SnapshotRead(cluster, timestamp, options.hold()));
   }
 
   String description() {
     return "tikv " + schema.tableName();
+  }
+
+  /** Alters the table for the rows, and returns its schema afterwards. */
+  private TableSchema mergeSchema(TableSchema table, StructType rows) {
+    TableSchema current = table;
+    while (true) {
+      TableChange[] needed = SchemaMerge.changes(current, rows);
+      List<SchemaChange.Alter> steps =
+          needed.length == 0 ? List.of() : AlterTableTranslator.of(current, needed);
+      if (steps.isEmpty()) {
+        return current;
+      }
+      try {
+        steps.forEach(step -> cluster.catalog().change(table.tableName(), step));
+        return cluster.schemaAt(table.tableName(), cluster.timestamp());
+      } catch (IllegalArgumentException rejected) {
+        // Retry only if a concurrent write has made some of the same changes.
+        current = cluster.table(table.tableName()).orElseThrow(() -> rejected);
+        if (SchemaMerge.changes(current, rows).length >= needed.length) {
+          throw rejected;
+        }
+      }
+    }
   }
 }

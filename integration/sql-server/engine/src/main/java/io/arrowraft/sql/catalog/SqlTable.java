@@ -1,9 +1,9 @@
 package io.arrowraft.sql.catalog;
 
 import io.arrowraft.client.options.LockWaitPolicy;
-import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.planner.pushdown.HiddenColumn;
 import io.arrowraft.spark.planner.pushdown.RowIdColumn;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
@@ -62,7 +62,7 @@ public record SqlTable(
 
   /** Creates a leaf with new attributes. */
   public DataSourceV2Relation relation() {
-    Option<Identifier> identifier = Option.apply(NameResolver.identifier(tableSchema.tableName()));
+    Option<Identifier> identifier = Option.apply(SparkIdentifiers.of(tableSchema.tableName()));
     return DataSourceV2Relation.create(this, Option.empty(), identifier);
   }
 

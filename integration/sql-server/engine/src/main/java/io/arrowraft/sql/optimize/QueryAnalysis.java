@@ -5,15 +5,13 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.catalog.view.ViewDefinition;
-import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.changelog.TikvChangelog;
-import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
-import io.arrowraft.spark.planner.options.NativeTypes;
+import io.arrowraft.spark.planner.table.TimeTravel;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
@@ -147,7 +145,7 @@ final class QueryAnalysis {
       throw SqlError.UNSUPPORTED.exception("AS OF requires the name of a table.");
     }
     if (travel.version().isDefined()) {
-      return relation(relation, OptionalLong.of(TikvTable.parseVersion(travel.version().get())));
+      return relation(relation, OptionalLong.of(TimeTravel.parseVersion(travel.version().get())));
     }
     Expression time = new Cast(travel.timestamp().get(), DataTypes.TimestampType, Option.empty());
     LogicalPlan query = new Project(seq(List.of(PlanTrees.alias(time, "t"))), new OneRowRelation());
@@ -162,7 +160,7 @@ final class QueryAnalysis {
           "TIMESTAMP AS OF requires a constant time after 1970-01-01, but got %s.",
           travel.timestamp().get().sql());
     }
-    TikvCluster cluster = ConnectedCluster.at(context.engine().location());
+    ClusterReader cluster = ConnectedReader.at(context.engine().location());
     return relation(relation, OptionalLong.of(cluster.timestampAt(known / 1_000)));
   }
 
@@ -175,9 +173,12 @@ final class QueryAnalysis {
     TableName name = relations.stored(written, OptionalLong.empty(), Privilege.SELECT).name();
     relations.preventCaching();
     ChangelogContext range = changes.changelogContext();
-    TikvCluster cluster = ConnectedCluster.at(context.engine().location());
     Changelog changelog =
-        TikvChangelog.of(cluster, name, range, NativeTypes.ALL.asOptions())
+        context
+            .engine()
+            .services()
+            .changeQueries()
+            .resolve(name, range)
             .orElseThrow(
                 () ->
                     SqlError.UNKNOWN_TABLE.exception(
@@ -197,7 +198,7 @@ final class QueryAnalysis {
     // A read ahead of the placement driver is not repeatable, and would move the timestamps of
     // one-phase commits into the future.
     timestamp.ifPresent(
-        at -> QueryTimestamp.fixed(ConnectedCluster.at(context.engine().location()), at));
+        at -> QueryTimestamp.fixed(ConnectedReader.at(context.engine().location()), at));
     Optional<SystemRelation> system =
         SystemTables.find(name.namespace(), name.name()).filter(any -> timestamp.isEmpty());
     if (system.isEmpty() && InformationSchema.isNamed(name.namespace())) {

@@ -189,7 +189,7 @@ class PlanCacheTest {
     SimpleMeterRegistry meters = new SimpleMeterRegistry();
     SqlPlanner planner =
         new SqlPlanner(
-            new EngineContext(shared.settings(), null, null, meters),
+            new EngineContext(shared.settings(), null, null, meters, shared.services()),
             new MySqlPlanner(),
             new SparkPlanner());
     session.inStatement(

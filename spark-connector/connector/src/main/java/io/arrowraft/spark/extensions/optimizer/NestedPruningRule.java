@@ -1,6 +1,5 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;

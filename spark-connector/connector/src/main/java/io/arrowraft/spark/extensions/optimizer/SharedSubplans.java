@@ -1,6 +1,5 @@
 package io.arrowraft.spark.extensions.optimizer;
 
-import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.optimizer.ScanInput;
 import io.arrowraft.spark.planner.scan.ScanRelations;

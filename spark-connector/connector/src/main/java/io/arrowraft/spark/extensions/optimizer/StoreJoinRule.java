@@ -1,7 +1,6 @@
 package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.coprocessor.plan.PlanStep;
-import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.join.Aggregations;
 import io.arrowraft.spark.planner.join.PipelinePlanner;

@@ -1,6 +1,6 @@
 package io.arrowraft.spark.extensions.workarounds;
 
-import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
+import io.arrowraft.spark.extensions.optimizer.DynamicPruningFilters;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.UnionLoop;

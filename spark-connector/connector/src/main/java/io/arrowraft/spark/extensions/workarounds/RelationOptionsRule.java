@@ -1,7 +1,7 @@
 package io.arrowraft.spark.extensions.workarounds;
 
-import io.arrowraft.spark.catalog.ClusterTable;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
+import io.arrowraft.spark.catalog.ConnectorTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.spark.version.CatalogLookup;
@@ -62,7 +62,7 @@ public final class RelationOptionsRule extends Rule<LogicalPlan> {
                 instanceof ConnectorCatalog
             && resolveUncached(session, reference) instanceof SubqueryAlias alias
             && alias.child() instanceof DataSourceV2Relation relation
-            && relation.table() instanceof ClusterTable
+            && relation.table() instanceof ConnectorTable
         ? Optional.of(alias)
         : Optional.empty();
   }

@@ -3,39 +3,23 @@ package io.arrowraft.spark.extensions.workarounds;
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.ColumnCollations;
-import io.arrowraft.spark.planner.ddl.GeneratedColumns;
 import io.arrowraft.spark.planner.ddl.GeneratedValues;
-import io.arrowraft.table.TableSchema;
-import java.util.Arrays;
+import io.arrowraft.spark.planner.workarounds.SparkCreateStatement;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.ShowCreateTable;
 import org.apache.spark.sql.catalyst.rules.Rule;
-import org.apache.spark.sql.connector.catalog.Column;
-import org.apache.spark.sql.connector.catalog.ColumnDefaultValue;
-import org.apache.spark.sql.connector.catalog.Table;
-import org.apache.spark.sql.connector.catalog.TableCapability;
-import org.apache.spark.sql.connector.catalog.constraints.Constraint;
-import org.apache.spark.sql.connector.expressions.LiteralValue;
-import org.apache.spark.sql.connector.expressions.Transform;
-import org.apache.spark.sql.execution.datasources.v2.ShowCreateTableExec;
-import org.apache.spark.sql.types.DataTypes;
 
 /**
  * Adds the {@code GENERATED} clauses and MySQL's collations, which Spark omits, to the output of
- * {@code SHOW CREATE TABLE}. Spark formats a table in which each clause is a marked default, and
- * the rule removes the keyword {@code DEFAULT} and the mark.
+ * {@code SHOW CREATE TABLE}. See {@link SparkCreateStatement}.
  *
  * <p>Affects Spark 4.1 to 4.3. No Spark ticket is known.
  */
 public final class ShowCreateTableRule extends Rule<LogicalPlan> {
-  private static final String MARK = "\0";
 
   @Override
   public LogicalPlan apply(LogicalPlan plan) {
@@ -48,76 +32,6 @@ public final class ShowCreateTableRule extends Rule<LogicalPlan> {
       return plan;
     }
     return LocalRelation.fromExternalRows(
-        show.output(), Trees.seq(List.of(RowFactory.create(statement(resolved)))));
-  }
-
-  /** Returns the statement that creates one of the connector's tables. Needs no Spark session. */
-  public static String statement(ResolvedTable resolved) {
-    ResolvedTable shown =
-        new ResolvedTable(
-            resolved.catalog(),
-            resolved.identifier(),
-            new WithClauses((TikvTable) resolved.table()),
-            resolved.outputAttributes());
-    return new ShowCreateTableExec(ShowCreateTable.getoutputAttrs(), shown)
-        .executeCollect()[0]
-        .getString(0)
-        .replace(" DEFAULT " + MARK, " GENERATED ");
-  }
-
-  private record WithClauses(TikvTable table) implements Table {
-    @Override
-    public Column[] columns() {
-      Column[] columns = table.columns();
-      Arrays.setAll(columns, i -> withClause(columns[i], i));
-      return columns;
-    }
-
-    private Column withClause(Column column, int position) {
-      TableSchema schema = table.tableSchema();
-      return GeneratedColumns.clause(schema, schema.columns().get(position))
-          .map(
-              clause ->
-                  new ColumnDefaultValue(
-                      MARK + clause, new LiteralValue<>(0, DataTypes.IntegerType)))
-          .map(
-              clause ->
-                  Column.create(
-                      column.name(),
-                      column.dataType(),
-                      column.nullable(),
-                      column.comment(),
-                      clause,
-                      null))
-          .orElse(column);
-    }
-
-    @Override
-    public Map<String, String> properties() {
-      Map<String, String> properties = new TreeMap<>(table.properties());
-      properties.keySet().removeIf(name -> name.startsWith(GeneratedColumns.PROPERTY));
-      properties.putAll(ColumnCollations.properties(table.tableSchema()));
-      return properties;
-    }
-
-    @Override
-    public String name() {
-      return table.name();
-    }
-
-    @Override
-    public Transform[] partitioning() {
-      return table.partitioning();
-    }
-
-    @Override
-    public Constraint[] constraints() {
-      return table.constraints();
-    }
-
-    @Override
-    public Set<TableCapability> capabilities() {
-      return Set.of();
-    }
+        show.output(), Trees.seq(List.of(RowFactory.create(SparkCreateStatement.of(resolved)))));
   }
 }

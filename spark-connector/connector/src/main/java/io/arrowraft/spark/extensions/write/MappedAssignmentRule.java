@@ -2,7 +2,7 @@ package io.arrowraft.spark.extensions.write;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
-import io.arrowraft.spark.planner.types.MappedAssignment;
+import io.arrowraft.spark.write.MappedAssignment;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;

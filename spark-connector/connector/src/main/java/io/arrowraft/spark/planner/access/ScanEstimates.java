@@ -2,7 +2,7 @@ package io.arrowraft.spark.planner.access;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
-import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.pushdown.KeySelection;
 import io.arrowraft.spark.planner.pushdown.TikvKeyRanges;
 import io.arrowraft.spark.planner.pushdown.ValueRanges;
@@ -38,7 +38,7 @@ public final class ScanEstimates {
   private static final double UNSEEN_MAX = 0.2;
 
   private final RegionLookups lookups;
-  private final TikvCluster cluster;
+  private final ClusterReader cluster;
   private final TableSchema schema;
   private final KeySelection keys;
   private RangeSize scanned;

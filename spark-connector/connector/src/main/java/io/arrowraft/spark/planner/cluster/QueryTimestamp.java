@@ -2,7 +2,6 @@ package io.arrowraft.spark.planner.cluster;
 
 import io.arrowraft.keys.Timestamps;
 import io.arrowraft.kv.txn.ClusterTime;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.error.TikvException;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -26,7 +25,7 @@ public final class QueryTimestamp {
    */
   private static final long POLL_MILLIS = 10;
 
-  private final TikvCluster cluster;
+  private final ClusterReader cluster;
   private final boolean userSpecified;
   private OptionalLong value;
   private boolean written;
@@ -37,13 +36,13 @@ public final class QueryTimestamp {
    */
   private QueryTimestamp shared;
 
-  private QueryTimestamp(TikvCluster cluster, boolean userSpecified, OptionalLong value) {
+  private QueryTimestamp(ClusterReader cluster, boolean userSpecified, OptionalLong value) {
     this.cluster = cluster;
     this.userSpecified = userSpecified;
     this.value = value;
   }
 
-  public static QueryTimestamp fresh(TikvCluster cluster) {
+  public static QueryTimestamp fresh(ClusterReader cluster) {
     return new QueryTimestamp(cluster, false, OptionalLong.empty());
   }
 
@@ -55,17 +54,17 @@ public final class QueryTimestamp {
    * @throws RuntimeException {@link TikvException.Code#INVALID_TIMESTAMP} if the wait would exceed
    *     {@link #AHEAD_MAX}
    */
-  public static QueryTimestamp fixed(TikvCluster cluster, long timestamp) {
+  public static QueryTimestamp fixed(ClusterReader cluster, long timestamp) {
     awaitPast(cluster, timestamp);
     return past(cluster, timestamp);
   }
 
   /** Like {@link #fixed}, for a timestamp that the cluster's clock is known to have passed. */
-  public static QueryTimestamp past(TikvCluster cluster, long timestamp) {
+  public static QueryTimestamp past(ClusterReader cluster, long timestamp) {
     return new QueryTimestamp(cluster, true, OptionalLong.of(timestamp));
   }
 
-  private static void awaitPast(TikvCluster cluster, long timestamp) {
+  private static void awaitPast(ClusterReader cluster, long timestamp) {
     for (long now = cluster.timestamp();
         Timestamps.isAfter(timestamp, now);
         now = cluster.timestamp()) {
@@ -88,7 +87,7 @@ public final class QueryTimestamp {
     }
   }
 
-  public TikvCluster cluster() {
+  public ClusterReader cluster() {
     return cluster;
   }
 

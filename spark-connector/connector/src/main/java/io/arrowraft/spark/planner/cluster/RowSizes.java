@@ -2,7 +2,6 @@ package io.arrowraft.spark.planner.cluster;
 
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.statistics.RangeSize;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableSchema;
@@ -24,7 +23,7 @@ public final class RowSizes {
    *
    * @param regions regions with ranges of the table's rows, in key order
    */
-  public static RangeSize of(TikvCluster cluster, TableSchema schema, List<RegionSlice> regions) {
+  public static RangeSize of(ClusterReader cluster, TableSchema schema, List<RegionSlice> regions) {
     RangeSize size = cluster.statistics().size(regions);
     List<KeyRange> parts = rowsAndIndexes(schema);
     if (size.counted() || parts.size() == 1) {

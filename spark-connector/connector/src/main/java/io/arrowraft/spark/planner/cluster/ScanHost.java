@@ -1,8 +1,6 @@
 package io.arrowraft.spark.planner.cluster;
 
 import io.arrowraft.kv.coprocessor.QueryTag;
-import io.arrowraft.spark.cluster.RunningQueries;
-import io.arrowraft.spark.cluster.SparkScanHost;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -11,8 +9,6 @@ import java.util.OptionalInt;
  * Catalyst without a {@code SparkContext}. Scans use Spark's session only through this interface.
  */
 public interface ScanHost {
-  /** The Spark application that is active on the calling thread. */
-  ScanHost SPARK = new SparkScanHost();
 
   /** Returns how many tasks can run at the same time; at least 1. */
   int parallelism();
@@ -50,5 +46,5 @@ public interface ScanHost {
   }
 
   /** Protects the versions that a scan reads from garbage collection, before its tasks run. */
-  void protect(RunningQueries.Read read);
+  void protect(SnapshotRead read);
 }

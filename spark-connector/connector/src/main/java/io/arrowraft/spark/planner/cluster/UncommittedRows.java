@@ -81,7 +81,7 @@ public final class UncommittedRows {
   }
 
   /** Starts a table scan that sees these rows. */
-  public TableReader open(ReadTask task, BatchSource stores, BufferAllocator allocator) {
+  TableReader open(ReadTask task, BatchSource stores, BufferAllocator allocator) {
     List<KeyRange> ranges = task.keyRanges();
     List<KeyChange> own = ranges.stream().flatMap(range -> within(range).stream()).toList();
     if (own.isEmpty()) {

@@ -1,7 +1,5 @@
 package io.arrowraft.spark.planner.ddl;
 
-import io.arrowraft.catalog.change.SchemaChange;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -31,34 +29,11 @@ public final class SchemaMerge {
   }
 
   /**
-   * Returns the schema that {@link #apply} would give the table, without changing the table. Fails
-   * if a type can be neither widened nor cast without loss.
+   * Returns the schema that the {@link #changes} would give the table, without changing the table.
+   * Fails if a type can be neither widened nor cast without loss.
    */
   public static TableSchema preview(TableSchema table, StructType rows) {
     return AlterTableTranslator.preview(table, changes(table, rows));
-  }
-
-  /** Alters the table for the rows, and returns its schema afterwards. */
-  public static TableSchema apply(TikvCluster cluster, TableSchema table, StructType rows) {
-    TableSchema current = table;
-    while (true) {
-      TableChange[] needed = changes(current, rows);
-      List<SchemaChange.Alter> steps =
-          needed.length == 0 ? List.of() : AlterTableTranslator.of(current, needed);
-      if (steps.isEmpty()) {
-        return current;
-      }
-      try {
-        steps.forEach(step -> cluster.catalog().change(table.tableName(), step));
-        return cluster.schemaAt(table.tableName(), cluster.timestamp());
-      } catch (IllegalArgumentException rejected) {
-        // Retry only if a concurrent write has made some of the same changes.
-        current = cluster.table(table.tableName()).orElseThrow(() -> rejected);
-        if (changes(current, rows).length >= needed.length) {
-          throw rejected;
-        }
-      }
-    }
   }
 
   /** Renames the columns and fields of rows that are written by position to those of the table. */
@@ -87,7 +62,8 @@ public final class SchemaMerge {
     return source;
   }
 
-  static TableChange[] changes(TableSchema table, StructType rows) {
+  /** Returns the changes after which the table can store the rows. */
+  public static TableChange[] changes(TableSchema table, StructType rows) {
     SchemaMerge merge = new SchemaMerge(table);
     merge.compare(List.of(), rows, SparkTypes.schema(table));
     return merge.changes.toArray(TableChange[]::new);

@@ -5,14 +5,14 @@ import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.RegionPlan;
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.cluster.RunningQueries;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.access.AccessPath;
 import io.arrowraft.spark.planner.access.AccessPlanner;
 import io.arrowraft.spark.planner.access.FilteredRows;
 import io.arrowraft.spark.planner.access.RegionLookups;
 import io.arrowraft.spark.planner.access.ScanEstimates;
+import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.cluster.UncommittedRows;
 import io.arrowraft.spark.planner.columnar.BatchSource;
 import io.arrowraft.spark.planner.columnar.ReadTask;
@@ -37,17 +37,17 @@ import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 /** Plans the tasks of a scan: one per region, except that adjacent small regions share a task. */
 final class TikvBatch implements Batch {
   private final RegionLookups lookups;
-  private final TikvCluster cluster;
+  private final ClusterReader cluster;
   private final ScanSpec spec;
   private final QueryTimestamp timestamp;
   private final PlanRequest request;
   private final List<KeyRange> ranges;
-  private final RunningQueries.Read read;
+  private final SnapshotRead read;
   private final ScanEstimates estimates;
   private final AccessPath path;
   private RegionPlan plan;
 
-  TikvBatch(TikvCluster cluster, ScanSpec spec, QueryTimestamp timestamp) {
+  TikvBatch(ClusterReader cluster, ScanSpec spec, QueryTimestamp timestamp) {
     this(new RegionLookups(cluster), spec, timestamp);
   }
 
@@ -65,7 +65,7 @@ final class TikvBatch implements Batch {
             : new AccessPlanner(spec.schema(), conditions, request, estimates)
                 .choose(spec.options().index());
     this.ranges = path.ranges(spec.ranges());
-    this.read = new RunningQueries.Read(cluster, timestamp, spec.options().hold());
+    this.read = new SnapshotRead(cluster, timestamp, spec.options().hold());
   }
 
   ScanSpec spec() {

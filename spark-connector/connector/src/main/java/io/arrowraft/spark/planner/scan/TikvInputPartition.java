@@ -1,6 +1,6 @@
 package io.arrowraft.spark.planner.scan;
 
-import io.arrowraft.spark.cluster.RunningQueries;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.cluster.TaskLocality;
 import io.arrowraft.spark.planner.columnar.ReadTask;
 import java.util.List;
@@ -21,12 +21,12 @@ public sealed class TikvInputPartition implements InputPartition {
    * Protects the versions that the task reads from garbage collection. Set only on the driver,
    * where tasks are scheduled.
    */
-  private final transient RunningQueries.Read read;
+  private final transient SnapshotRead read;
 
   /**
    * @param hosts the hosts of the leaders of the task's regions
    */
-  public TikvInputPartition(ReadTask task, List<String> hosts, RunningQueries.Read read) {
+  public TikvInputPartition(ReadTask task, List<String> hosts, SnapshotRead read) {
     this.task = task;
     this.hosts = hosts;
     this.read = read;
@@ -47,7 +47,7 @@ public sealed class TikvInputPartition implements InputPartition {
    */
   @Override
   public String[] preferredLocations() {
-    Optional.ofNullable(read).ifPresent(RunningQueries.Read::onTaskScheduled);
+    Optional.ofNullable(read).ifPresent(SnapshotRead::onTaskScheduled);
     return TaskLocality.preferredHosts(hosts);
   }
 

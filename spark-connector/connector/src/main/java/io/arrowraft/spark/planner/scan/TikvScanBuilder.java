@@ -1,7 +1,7 @@
 package io.arrowraft.spark.planner.scan;
 
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.spark.planner.pushdown.HiddenColumn;
@@ -51,7 +51,7 @@ public final class TikvScanBuilder
         SupportsPushDownOffset,
         SupportsPushDownTableSample {
 
-  private final TikvCluster cluster;
+  private final ClusterReader cluster;
   private final QueryTimestamp timestamp;
   private final TikvExpressions expressions;
 
@@ -62,7 +62,10 @@ public final class TikvScanBuilder
   private boolean acceptsAggregations = true;
 
   public TikvScanBuilder(
-      TikvCluster cluster, TableSchema schema, TikvReadOptions options, QueryTimestamp timestamp) {
+      ClusterReader cluster,
+      TableSchema schema,
+      TikvReadOptions options,
+      QueryTimestamp timestamp) {
     PlanningSession session = PlanningSession.current();
     this.cluster = cluster;
     this.timestamp = timestamp;

@@ -1,9 +1,9 @@
 package io.arrowraft.spark.planner.workarounds;
 
-import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.GeneratedColumns;
+import io.arrowraft.spark.planner.table.ClusterTableCatalog;
+import io.arrowraft.spark.planner.table.ReadableTable;
 import io.arrowraft.spark.planner.version.SparkInternals;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.ResolvedFieldName;
@@ -55,18 +55,19 @@ public final class ConstraintDdlRule extends Rule<LogicalPlan> {
       return Trees.nodes(add.child(), DataSourceV2Relation.class).stream()
           .findFirst()
           .filter(
-              relation -> relation.table() instanceof TikvTable && relation.catalog().isDefined())
+              relation ->
+                  relation.table() instanceof ReadableTable && relation.catalog().isDefined())
           .map(relation -> withoutQuery(add, relation))
           .orElse(plan);
     }
     boolean creates =
         (plan instanceof CreateTable || plan instanceof ReplaceTable)
             && ((V2CreateTablePlan) plan).name() instanceof ResolvedIdentifier name
-            && name.catalog() instanceof ConnectorCatalog;
+            && name.catalog() instanceof ClusterTableCatalog;
     boolean alters =
         plan instanceof AlterTableCommand alter
             && alter.table() instanceof ResolvedTable table
-            && table.table() instanceof TikvTable;
+            && table.table() instanceof ReadableTable;
     return creates || alters
         ? plan.mapExpressions(
             each -> each.transformUp(Trees.everywhere(ConstraintDdlRule::accepted)))

@@ -1,9 +1,8 @@
 package io.arrowraft.spark.planner.workarounds;
 
-import io.arrowraft.spark.catalog.ConnectorCatalog;
-import io.arrowraft.spark.catalog.KeyValueView;
-import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.table.ClusterTable;
+import io.arrowraft.spark.planner.table.ClusterTableCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -71,9 +70,8 @@ public final class MistranslationRule extends Rule<LogicalPlan> {
   /** Spark wraps the table of a row-level operation or a change query, but keeps its catalog. */
   static boolean isTikvRelation(LogicalPlan node) {
     return node instanceof DataSourceV2Relation relation
-        && (relation.table() instanceof TikvTable
-            || relation.table() instanceof KeyValueView
-            || relation.catalog().exists(ConnectorCatalog.class::isInstance));
+        && (relation.table() instanceof ClusterTable
+            || relation.catalog().exists(ClusterTableCatalog.class::isInstance));
   }
 
   private static LogicalPlan tagged(LogicalPlan node) {

@@ -3,7 +3,6 @@ package io.arrowraft.spark.extensions.optimizer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.spark.RuleTestBase;
-import io.arrowraft.spark.extensions.catalyst.DynamicPruningFilters;
 import io.arrowraft.spark.extensions.workarounds.RecursionRule;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import java.util.List;

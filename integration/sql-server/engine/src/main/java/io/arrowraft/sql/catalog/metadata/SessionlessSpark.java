@@ -1,16 +1,16 @@
 package io.arrowraft.sql.catalog.metadata;
 
-import io.arrowraft.spark.TikvCatalog;
-import io.arrowraft.spark.catalog.NameResolver;
-import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.options.NativeTypes;
+import io.arrowraft.spark.planner.table.ReadableTable;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableSchema;
 import java.time.ZoneId;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.analysis.ResolvedTable;
+import org.apache.spark.sql.connector.catalog.RelationCatalog;
 import org.apache.spark.sql.internal.SQLConf;
 
 /** The environment in which Spark's parser, analyzer and commands run without a Spark session. */
@@ -36,19 +36,19 @@ public final class SessionlessSpark {
     return SQLConf.withExistingConf(settings(context.session().timeZone()), action::get);
   }
 
-  /** Returns the connector's catalog, which uses the engine's client. */
-  public static TikvCatalog catalog(StatementContext context) {
-    TikvCatalog catalog = new TikvCatalog();
-    catalog.initialize(CATALOG, ConnectedCluster.at(context.engine().location()));
-    return catalog;
+  /** Returns the catalog of tables and views. */
+  public static RelationCatalog catalog(StatementContext context) {
+    return context.engine().services().catalogs().relations();
   }
 
   /** Returns a table as Spark's analyzer would resolve it. */
   public static ResolvedTable resolved(StatementContext context, TableSchema schema) {
-    TikvCatalog catalog = catalog(context);
-    TikvTable table =
-        TikvTable.of(
-            catalog.names().cluster(), schema, NativeTypes.ALL.asOptions(), OptionalLong.empty());
-    return ResolvedTable.create(catalog, NameResolver.identifier(schema.tableName()), table);
+    ReadableTable table =
+        new ReadableTable(
+            ConnectedReader.at(context.engine().location()),
+            schema,
+            NativeTypes.ALL.asOptions(),
+            OptionalLong.empty());
+    return ResolvedTable.create(catalog(context), SparkIdentifiers.of(schema.tableName()), table);
   }
 }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.command.ddl;
 
-import io.arrowraft.spark.cluster.ConnectedCluster;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.spark.planner.statistics.TableStatistics;
@@ -42,7 +42,7 @@ record AnalyzeStatement(AnalyzeTables statement) implements SchemaStatement {
 
   private void analyze(SchemaExecutor schemas, TableSchema table) {
     ClusterStatistics statistics =
-        ConnectedCluster.at(schemas.context().engine().location()).statistics();
+        ConnectedReader.at(schemas.context().engine().location()).statistics();
     schemas.compute(
         () -> {
           TableStatistics known = statistics.reload(table.tableId());

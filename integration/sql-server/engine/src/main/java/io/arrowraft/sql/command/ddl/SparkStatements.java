@@ -1,13 +1,13 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.ColumnCollations;
 import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
 import io.arrowraft.spark.planner.ddl.IndexedTable;
-import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
+import io.arrowraft.spark.planner.workarounds.ConstraintDdlRule;
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -260,7 +260,7 @@ final class SparkStatements {
             create,
             new ResolvedIdentifier(
                 SessionlessSpark.catalog(schemas.context()),
-                NameResolver.identifier(target),
+                SparkIdentifiers.of(target),
                 Trees.seq(List.of())));
     TableSpec spec = (TableSpec) Trees.field(plan, "tableSpec").orElseThrow();
     List<ColumnDefinition> columns =
@@ -321,7 +321,7 @@ final class SparkStatements {
                         node instanceof CheckConstraint
                             ? node.mapChildren(condition -> Literal.TrueLiteral())
                             : node));
-    LogicalPlan plan = ConnectorRules.afterDdlAnalysis(analyzer.execute(prepared));
+    LogicalPlan plan = new ConstraintDdlRule().apply(analyzer.execute(prepared));
     analyzer.checkAnalysis(plan);
     // Spark's optimizer would reduce each default to a literal, which its conversion requires.
     return ConstantFolding.apply(ComputeCurrentTime.apply(ReplaceExpressions.apply(plan)));

@@ -190,7 +190,7 @@ final class SystemProcedureCall {
     schemas.catalog().existingTable(table);
     LocalScan scan =
         (LocalScan)
-            SessionlessSpark.catalog(schemas.context())
+            schemas.context().engine().services().catalogs().procedures()
                 .loadProcedure(Identifier.of(new String[] {"system"}, procedure))
                 .bind(new StructType())
                 .call(

@@ -1,11 +1,11 @@
 package io.arrowraft.sql.command.show;
 
 import io.arrowraft.catalog.view.ViewDefinition;
-import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.TableProperties;
+import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.spark.planner.types.SparkTypes;
-import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.planner.workarounds.SparkCreateStatement;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.catalog.metadata.ColumnDescription;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
@@ -112,7 +112,7 @@ final class DefinitionReports {
       String text =
           view.isPresent()
               ? sparkView(name)
-              : ConnectorRules.createStatement(
+              : SparkCreateStatement.of(
                   SessionlessSpark.resolved(context, catalog.existingTable(name)));
       return TextResults.of(List.of("createtab_stmt"), List.of(List.of(text)));
     }
@@ -174,7 +174,7 @@ final class DefinitionReports {
 
   private String sparkView(TableName name) {
     try {
-      var view = SessionlessSpark.catalog(context).loadView(NameResolver.identifier(name));
+      var view = SessionlessSpark.catalog(context).loadView(SparkIdentifiers.of(name));
       return new ShowCreateV2ViewExec(
               ShowCreateTable.getoutputAttrs(), SqlQuoting.table(name), view)
           .executeCollect()[0].getString(0);

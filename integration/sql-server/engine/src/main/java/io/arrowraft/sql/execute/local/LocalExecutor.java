@@ -2,8 +2,7 @@ package io.arrowraft.sql.execute.local;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.planner.cluster.ScanHost;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -62,7 +61,7 @@ public final class LocalExecutor {
             .executor(Runnable::run)
             .build();
     this.sizes =
-        new StoredSizes(stale -> ConnectedCluster.at(engine.location(), ScanHost.SPARK, stale));
+        new StoredSizes(stale -> ConnectedReader.at(engine.location()).withStaleReads(stale));
 
     this.rowsRead =
         Counter.builder("arrowraft_sql_local_rows_read_total")

@@ -1,19 +1,22 @@
 package io.arrowraft.sql.execute.route;
 
 import io.arrowraft.kv.coprocessor.QueryTag;
-import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.RunningQueries;
-import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.ScanHost;
+import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.cluster.UncommittedRows;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.pipeline.PipelineProfile;
 import io.arrowraft.spark.planner.pipeline.PipelineRun;
 import io.arrowraft.spark.planner.pipeline.PipelineScan;
 import io.arrowraft.spark.planner.scan.TikvScan;
+import io.arrowraft.spark.planner.table.ReadableTable;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.execute.local.ExternalLeaves;
 import io.arrowraft.sql.execute.local.LocalExecutor;
+import io.arrowraft.sql.execute.route.analytical.AnalyticalRun;
+import io.arrowraft.sql.execute.route.analytical.AnalyticsQueue;
+import io.arrowraft.sql.execute.route.analytical.PlanBinder;
 import io.arrowraft.sql.optimize.CatalystSetup;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.result.ArrowBatches;
@@ -86,9 +89,10 @@ final class CoprocessorRoute implements AutoCloseable {
     TransactionWrites writes = new TransactionWrites(context);
     PlanBinder binder =
         new PlanBinder(
+            context.engine(),
             cluster(context, Optional.empty()),
             table -> cluster(context, writes.of(table)),
-            context.engine().settings(),
+            ReadableTable::new,
             Map.of(ConnectorOption.PREFETCH_BATCHES.key(), Integer.toString(PREFETCH_BATCHES)));
     return run.interruptibly(
         () ->
@@ -103,11 +107,10 @@ final class CoprocessorRoute implements AutoCloseable {
                 }));
   }
 
-  private TikvCluster cluster(StatementContext context, Optional<UncommittedRows> uncommitted) {
-    return ConnectedCluster.at(
-        context.engine().location(),
-        new Host(regions, context.query(), uncommitted),
-        context.reads().isStale());
+  private ConnectedReader cluster(StatementContext context, Optional<UncommittedRows> uncommitted) {
+    return ConnectedReader.at(context.engine().location())
+        .withHost(new Host(regions, context.query(), uncommitted))
+        .withStaleReads(context.reads().isStale());
   }
 
   /** One execution of a query. It starts with the first request for rows or batches. */
@@ -269,6 +272,6 @@ final class CoprocessorRoute implements AutoCloseable {
      * an older timestamp that garbage collection has passed.
      */
     @Override
-    public void protect(RunningQueries.Read read) {}
+    public void protect(SnapshotRead read) {}
   }
 }

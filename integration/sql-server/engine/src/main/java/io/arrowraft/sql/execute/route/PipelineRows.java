@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.spark.planner.pipeline.PipelineHost;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.execute.route.analytical.AnalyticalRun;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.concurrent.Executor;

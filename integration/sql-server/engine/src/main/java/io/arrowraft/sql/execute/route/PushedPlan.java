@@ -1,11 +1,15 @@
 package io.arrowraft.sql.execute.route;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.join.PipelinePlanner;
+import io.arrowraft.spark.planner.optimizer.PushDownRule;
+import io.arrowraft.spark.planner.optimizer.VariantExtractionRule;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
 import io.arrowraft.spark.planner.pipeline.PipelineScan;
 import io.arrowraft.spark.planner.scan.ScanRelations;
 import io.arrowraft.spark.planner.scan.TikvScan;
-import io.arrowraft.spark.shared.ConnectorRules;
+import io.arrowraft.spark.planner.workarounds.FilterOrderRule;
+import io.arrowraft.spark.planner.workarounds.MistranslationRule;
 import io.arrowraft.sql.expression.limit.LikeRules;
 import io.arrowraft.sql.optimize.FixedPointOptimizer;
 import java.util.ArrayList;
@@ -73,10 +77,11 @@ record PushedPlan(LogicalPlan plan) {
           RemoveNoopOperators$.MODULE$);
 
   /**
-   * The connector's last rules. Its {@code ChunkHeaderAggregateRule} is not needed: it only saves a
-   * Spark job, and the stores use chunk headers for any scan.
+   * Pushes operations into scans. The connector's {@code ChunkHeaderAggregateRule} is not needed:
+   * it only saves a Spark job, and the stores use chunk headers for any scan.
    */
-  private static final List<Rule<LogicalPlan>> INTO_SCANS = ConnectorRules.pushDown();
+  private static final List<Rule<LogicalPlan>> INTO_SCANS =
+      List.of(new PushDownRule(), new VariantExtractionRule());
 
   /**
    * Pushes operators down. Call it with the plan's {@code SQLConf}.
@@ -85,7 +90,7 @@ record PushedPlan(LogicalPlan plan) {
    */
   static PushedPlan of(LogicalPlan optimized) {
     return new PushedPlan(
-        ConnectorRules.vectorize(
+        PipelinePlanner.vectorize(
             repeat(INTO_SCANS, LikeRules.showAll().apply(withScans(optimized)))));
   }
 
@@ -101,7 +106,9 @@ record PushedPlan(LogicalPlan plan) {
     if (simplified.containsPattern(TreePattern.JOIN())) {
       simplified = repeat(INTO_JOINS, simplified);
     }
-    return V2ScanRelationPushDown$.MODULE$.apply(ConnectorRules.beforePushDown(simplified));
+    // Without these workarounds, Spark's pushdown of filters could change the result.
+    LogicalPlan guarded = new FilterOrderRule().apply(new MistranslationRule().apply(simplified));
+    return V2ScanRelationPushDown$.MODULE$.apply(guarded);
   }
 
   private static LogicalPlan repeat(List<Rule<LogicalPlan>> rules, LogicalPlan initial) {

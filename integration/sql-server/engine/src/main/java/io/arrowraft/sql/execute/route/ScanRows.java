@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.QueryProfile.Actuals;
 import io.arrowraft.spark.planner.columnar.TikvColumnarReader;
 import io.arrowraft.spark.planner.pipeline.PipelineProfile;
 import io.arrowraft.spark.planner.scan.TikvScan;
+import io.arrowraft.sql.execute.route.analytical.AnalyticalRun;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.StatementProfile;
 import java.io.IOException;

@@ -1,15 +1,8 @@
 package io.arrowraft.sql.execute.write;
 
-import io.arrowraft.catalog.stage.StageWriter;
 import io.arrowraft.client.data.TableDefinition;
-import io.arrowraft.rows.TableWriteBatch;
-import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.StagedRows;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
 import io.arrowraft.spark.planner.options.TableProperty;
-import io.arrowraft.spark.write.transaction.RowTransaction;
-import io.arrowraft.spark.write.transaction.TaskWriter;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.WritePlan.OnDuplicate;
@@ -18,6 +11,7 @@ import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.SqlCommand;
 import io.arrowraft.sql.session.StatementContext;
+import io.arrowraft.sql.spi.BulkWriter;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.Arrays;
@@ -29,18 +23,12 @@ import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * Bulk ingestion: writes a stream of rows to a table atomically. The rows of a new, replaced or
- * empty table are staged under a new table id, which is then published. Other rows are added in a
- * transaction, which is a distributed one if they are many.
+ * Bulk ingestion: writes a stream of rows to a table atomically. A small append is an ordinary
+ * transaction, and everything else uses the {@link BulkWriter}.
  */
 public final class Ingestion implements SqlCommand {
   /** Publishing staged rows blocks the table's writers, which a small append should not do. */
   private static final long SMALL_INPUT_BYTES = 8L << 20;
-
-  private static final long STAGE_BUFFER_BYTES = 8L << 20;
-
-  /** The heap for one buffer that is being filled, one in flight, and their encoded copies. */
-  private static final long BULK_MEMORY_BYTES = 3 * STAGE_BUFFER_BYTES;
 
   /** The behaviour for an existing and for a missing table. */
   public enum Mode {
@@ -115,10 +103,10 @@ public final class Ingestion implements SqlCommand {
     require(context, Privilege.INSERT, name);
     Optional<TableSchema> existing =
         mode == Mode.APPEND ? Optional.of(catalog.existingTable(name)) : catalog.table(name);
-    TikvCluster cluster = ConnectedCluster.at(context.engine().location());
+
     long count;
     if (existing.isPresent() && (mode == Mode.APPEND || mode == Mode.CREATE_OR_APPEND)) {
-      count = append(context, cluster, existing.get());
+      count = append(context, existing.get());
     } else {
       require(context, Privilege.CREATE, name);
       if (catalog.namespace(name.namespace()).isEmpty()) {
@@ -128,13 +116,12 @@ public final class Ingestion implements SqlCommand {
       if (catalog.view(name).isPresent() || (existing.isPresent() && mode == Mode.CREATE)) {
         throw exists(name);
       }
-      count = create(context, cluster, name, existing);
+      count = create(context, name, existing);
     }
     return new UpdateResult(count, count, 0);
   }
 
-  private long create(
-      StatementContext context, TikvCluster cluster, TableName name, Optional<TableSchema> old) {
+  private long create(StatementContext context, TableName name, Optional<TableSchema> old) {
 
     if (old.isPresent()) {
       require(context, Privilege.DROP, name);
@@ -149,17 +136,19 @@ public final class Ingestion implements SqlCommand {
             .toArray(Column[]::new);
     TableDefinition definition =
         CreateTableTranslator.definition(name, columns, List.of(), properties);
-    try (StagedRows staged = cluster.catalog().stage(definition)) {
-      IngestedRows input = new IngestedRows(context, staged.schema(), schema, rows);
-      stage(context, staged, input);
-      if (!(old.isPresent() && staged.replace()) && !staged.create()) {
-        throw exists(name);
-      }
-      return input.count();
-    }
+    return context
+        .engine()
+        .services()
+        .bulkWriter()
+        .create(
+            definition,
+            old.isPresent() ? BulkWriter.IfExists.REPLACE : BulkWriter.IfExists.FAIL,
+            created ->
+                new BulkInput(context, created, new IngestedRows(context, created, schema, rows)))
+        .orElseThrow(() -> exists(name));
   }
 
-  private long append(StatementContext context, TikvCluster cluster, TableSchema target) {
+  private long append(StatementContext context, TableSchema target) {
     IngestedRows input = new IngestedRows(context, target, schema, rows);
     StatementWriter writer = new StatementWriter(context, target, /* ignore= */ false);
     // A distributed transaction always checks foreign keys, and does not see all of its own rows.
@@ -174,14 +163,7 @@ public final class Ingestion implements SqlCommand {
       return input.count();
     }
     context.redaction().onRowsOf(target.tableName());
-    if (cluster.acceptsImport(target)) {
-      try (StagedRows staged = cluster.catalog().stageLike(target)) {
-        stage(context, staged, input);
-        staged.append(cluster);
-      }
-    } else {
-      appendDistributed(context, cluster, writer.batch(), input);
-    }
+    context.engine().services().bulkWriter().append(target, new BulkInput(context, target, input));
     return input.count();
   }
 
@@ -190,37 +172,6 @@ public final class Ingestion implements SqlCommand {
     for (boolean more = true; more; ) {
       more = input.forEach(StatementWriter.BATCH_ROWS, inserter::add);
       inserter.flush();
-    }
-  }
-
-  private static void stage(StatementContext context, StagedRows staged, IngestedRows input) {
-    context.reserve(BULK_MEMORY_BYTES);
-    StageWriter writer =
-        context
-            .engine()
-            .client()
-            .tables()
-            .stages()
-            .stageWriter(staged.target().state(), STAGE_BUFFER_BYTES);
-    input.forEach(Long.MAX_VALUE, row -> context.await(writer.add(row)));
-    staged.seal(context.await(writer.finish()));
-    context.checkCancelled();
-  }
-
-  private static void appendDistributed(
-      StatementContext context, TikvCluster cluster, TableWriteBatch rules, IngestedRows input) {
-    context.reserve(BULK_MEMORY_BYTES);
-    RowTransaction transaction = cluster.write(rules.schema(), cluster.timestamp(), 1);
-    try {
-      TaskWriter writer = transaction.additions().open(0, 0);
-      // The writer validates rows only in batches, where it cannot name the invalid one.
-      input.forEach(Long.MAX_VALUE, row -> rules.complete(rules.draft(row), 1), writer::insert);
-      writer.finish();
-      context.checkCancelled();
-      transaction.commit();
-    } catch (RuntimeException | Error failure) {
-      transaction.rollback();
-      throw failure;
     }
   }
 

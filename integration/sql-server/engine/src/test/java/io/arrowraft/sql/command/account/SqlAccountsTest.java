@@ -75,7 +75,11 @@ class SqlAccountsTest {
     EngineContext shared = SqlFixture.engine().context();
     return new SqlAccounts(
         new EngineContext(
-            change.apply(shared.settings()), shared.location(), shared.client(), shared.meters()),
+            change.apply(shared.settings()),
+            shared.location(),
+            shared.client(),
+            shared.meters(),
+            shared.services()),
         clock);
   }
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.arrowraft.client.data.Row;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.RowSizes;
 import io.arrowraft.spark.planner.cluster.connection.SharedClients;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
@@ -39,12 +39,12 @@ class StatisticsIT {
       "SELECT d4.kind, count(*) FROM facts JOIN d0 ON facts.parent = d0.id JOIN d1 ON d0.parent = d1.id JOIN d2 ON d1.parent = d2.id JOIN d3 ON d2.parent = d3.id JOIN d4 ON d3.parent = d4.id WHERE facts.kind < 3 GROUP BY d4.kind";
 
   private static TestSession sql;
-  private static TikvCluster cluster;
+  private static ClusterReader cluster;
 
   @BeforeAll
   static void load() {
     sql = SqlFixture.session();
-    cluster = ConnectedCluster.at(sql.engine().context().location());
+    cluster = ConnectedReader.at(sql.engine().context().location());
     create("facts", ROWS);
     int[] rows = {5_000, 1_500, 100, 25, 5};
     for (int i = 0; i < rows.length; i++) {

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.execute.route;
+package io.arrowraft.sql.execute.route.analytical;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

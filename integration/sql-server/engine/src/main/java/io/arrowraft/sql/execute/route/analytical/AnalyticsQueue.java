@@ -1,4 +1,4 @@
-package io.arrowraft.sql.execute.route;
+package io.arrowraft.sql.execute.route.analytical;
 
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
@@ -11,13 +11,13 @@ import java.util.concurrent.CompletableFuture;
  * Admission control: limits how many analytical statements compute at the same time. The others
  * wait in order of arrival. Thread-safe.
  */
-final class AnalyticsQueue {
+public final class AnalyticsQueue {
   private final int runningMax;
   private final int queuedMax;
   private final ArrayDeque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
   private int running;
 
-  AnalyticsQueue(int runningMax, int queuedMax, MeterRegistry meters) {
+  public AnalyticsQueue(int runningMax, int queuedMax, MeterRegistry meters) {
     this.runningMax = runningMax;
     this.queuedMax = queuedMax;
     Gauge.builder("arrowraft_sql_analytics_running", this, AnalyticsQueue::running)

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.execute.route;
+package io.arrowraft.sql.execute.route.analytical;
 
 import io.arrowraft.sql.expression.limit.ValueBudget;
 import io.arrowraft.sql.session.StatementContext;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * row, so a client that reads slowly does not delay other statements. Confined to the statement's
  * thread, except for the cancellation.
  */
-final class AnalyticalRun {
+public final class AnalyticalRun {
   private final AnalyticsQueue queue;
   private final StatementContext context;
   private final ValueBudget constants;
@@ -26,19 +26,19 @@ final class AnalyticalRun {
 
   private boolean interrupted;
 
-  AnalyticalRun(AnalyticsQueue queue, StatementContext context) {
+  public AnalyticalRun(AnalyticsQueue queue, StatementContext context) {
     this.queue = queue;
     this.context = context;
     this.constants = ValueBudget.forPlanning(context);
     context.onCancel(this::interrupt);
   }
 
-  StatementContext context() {
+  public StatementContext context() {
     return context;
   }
 
   /** Waits for a slot, which the statement keeps until {@link #pause}. */
-  void admit() {
+  public void admit() {
     if (ticket == null) {
       ticket = queue.enter(admitted);
       admitted = true;
@@ -47,13 +47,13 @@ final class AnalyticalRun {
   }
 
   /** Makes a blocking call with a slot. */
-  <T> T compute(Supplier<T> call) {
+  public <T> T compute(Supplier<T> call) {
     admit();
     return interruptibly(call);
   }
 
   /** Releases the slot, if the statement has one or waits for one. */
-  void pause() {
+  public void pause() {
     if (ticket != null) {
       queue.leave(ticket);
       ticket = null;
@@ -64,7 +64,7 @@ final class AnalyticalRun {
    * Makes a blocking call that an interrupt ends. The interrupt of a cancellation never reaches the
    * thread outside the call, where it could close the client's socket.
    */
-  <T> T interruptibly(Supplier<T> call) {
+  public <T> T interruptibly(Supplier<T> call) {
     Thread outer;
     synchronized (this) {
       context.checkCancelled();

@@ -1,19 +1,20 @@
-package io.arrowraft.sql.execute.route;
+package io.arrowraft.sql.execute.route.spark;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.spark.TikvCatalog;
+import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.cluster.ConnectedCluster;
-import io.arrowraft.spark.cluster.TikvCluster;
+import io.arrowraft.spark.cluster.SparkScanHost;
+import io.arrowraft.spark.extensions.FinalRules;
 import io.arrowraft.spark.planner.catalyst.Trees;
-import io.arrowraft.spark.planner.cluster.ScanHost;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.options.ConnectorOption;
-import io.arrowraft.spark.shared.ConnectorRules;
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.execute.route.spark.SparkActuals;
-import io.arrowraft.sql.execute.route.spark.SparkApplication;
-import io.arrowraft.sql.execute.route.spark.SparkJob;
+import io.arrowraft.sql.execute.route.analytical.AnalyticalRun;
+import io.arrowraft.sql.execute.route.analytical.AnalyticsQueue;
+import io.arrowraft.sql.execute.route.analytical.PlanBinder;
 import io.arrowraft.sql.expression.limit.ExpressionLimits;
 import io.arrowraft.sql.expression.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.expression.limit.LikeRules;
@@ -62,7 +63,7 @@ import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Runs statements as Spark jobs. Thread-safe. */
-final class SparkRoute implements AutoCloseable {
+public final class SparkRoute implements AutoCloseable {
   private static final String CATALOG = "tikv";
   private static final int SESSIONS_MAX = 16;
 
@@ -86,25 +87,29 @@ final class SparkRoute implements AutoCloseable {
   private final Cache<Object, SparkSession> sessions =
       Caffeine.newBuilder().maximumSize(SESSIONS_MAX).executor(Runnable::run).build();
 
-  SparkRoute(EngineContext engine, AnalyticsQueue queue) {
+  public SparkRoute(EngineContext engine, AnalyticsQueue queue) {
     this.engine = engine;
     this.queue = queue;
     this.application = new SparkApplication(engine.settings());
   }
 
   private PlanBinder binder(StatementContext context) {
-    TikvCluster cluster =
-        ConnectedCluster.at(engine.location(), ScanHost.SPARK, context.reads().isStale());
+    ConnectedReader cluster =
+        ConnectedReader.at(engine.location())
+            .withHost(new SparkScanHost())
+            .withStaleReads(context.reads().isStale());
     // A pushed join would buffer rows in the server, outside the statement's memory limit.
     return new PlanBinder(
+        engine,
         cluster,
         table -> cluster,
-        engine.settings(),
+        (reader, schema, options, timestamp) ->
+            TikvTable.of(new ConnectedCluster(reader), schema, options, timestamp),
         Map.of(ConnectorOption.PUSH_JOINS.key(), "false"));
   }
 
   /** Runs the analyzed plan of a query. Spark optimizes it, but resolves no names. */
-  RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
+  public RowStream execute(QueryPlan plan, Object[] parameters, StatementContext context) {
     Limited bound = bind(plan, parameters, context);
     SparkSession session = session(context, bound);
     return start(
@@ -121,13 +126,13 @@ final class SparkRoute implements AutoCloseable {
   }
 
   /** Returns the lines of the plan that a measured statement has run. */
-  List<String> explainExecuted(QueryPlan plan, StatementContext context) {
+  public List<String> explainExecuted(QueryPlan plan, StatementContext context) {
     QueryExecution execution = (QueryExecution) context.profile().trees().get(plan.analyzed());
     return execution.sparkSession().withActive(() -> SparkActuals.lines(execution.executedPlan()));
   }
 
   /** Returns the lines of Spark's physical plan. */
-  List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
+  public List<String> explain(QueryPlan plan, Object[] parameters, StatementContext context) {
     Limited bound = bind(plan, parameters, context);
     SparkSession session = session(context, bound);
     Supplier<String> text = () -> query(session, bound.plan()).executedPlan().treeString();
@@ -166,7 +171,7 @@ final class SparkRoute implements AutoCloseable {
           }
           ExperimentalMethods methods = session.experimental();
           methods.extraOptimizations_$eq(Trees.seq(List.of(LikeRules.showAll())));
-          ConnectorRules.addFinalRules(session);
+          FinalRules.addTo(session);
           List<Rule<LogicalPlan>> rules = new ArrayList<>(Trees.list(methods.extraOptimizations()));
           rules.add(LikeRules.hide());
           rules.add(MeteredAggregate.rule());
@@ -224,7 +229,8 @@ final class SparkRoute implements AutoCloseable {
   }
 
   /** Resolves and runs a plan in a new session, with the cluster as its default catalog. */
-  QueryResult executeUnchecked(Function<SparkSession, LogicalPlan> plan, StatementContext context) {
+  public QueryResult executeUnchecked(
+      Function<SparkSession, LogicalPlan> plan, StatementContext context) {
     SparkSession session =
         newSession(context.await(application.session()), context.session().timeZone());
     String catalog = "spark.sql.catalog." + CATALOG;

@@ -1,8 +1,9 @@
-package io.arrowraft.spark.planner.types;
+package io.arrowraft.spark.write;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.ConnectorOption;
+import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.table.Column;
 import java.time.LocalDateTime;
 import java.time.ZoneId;

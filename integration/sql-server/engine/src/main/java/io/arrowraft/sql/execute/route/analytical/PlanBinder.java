@@ -1,11 +1,7 @@
-package io.arrowraft.sql.execute.route;
+package io.arrowraft.sql.execute.route.analytical;
 
-import io.arrowraft.config.Configuration;
-import io.arrowraft.spark.catalog.TikvTable;
-import io.arrowraft.spark.changelog.ChangeInterval;
-import io.arrowraft.spark.changelog.TikvChangelog;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.options.NativeTypes;
 import io.arrowraft.sql.catalog.SqlTable;
@@ -13,6 +9,8 @@ import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.expression.mysql.StoreArithmetic;
 import io.arrowraft.sql.optimize.ParameterSlot;
 import io.arrowraft.sql.optimize.PlanTrees;
+import io.arrowraft.sql.session.EngineContext;
+import io.arrowraft.sql.spi.ChangeQueries;
 import io.arrowraft.table.TableSchema;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,38 +23,52 @@ import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
- * Prepares a shared plan for one execution with the connector: parameters become literals, and
- * tables become the connector's tables at the statement's timestamp.
+ * Prepares a shared plan for one analytical execution: parameters become literals, and tables
+ * become scannable tables at the statement's timestamp.
  */
-final class PlanBinder {
-  private final TikvCluster cluster;
-  private final Function<TableSchema, TikvCluster> current;
+public final class PlanBinder {
+  /** Creates the tables that a route scans. */
+  public interface TableFactory {
+    Table create(
+        ConnectedReader cluster,
+        TableSchema schema,
+        CaseInsensitiveStringMap options,
+        OptionalLong timestamp);
+  }
+
+  private final TableFactory tables;
+  private final ChangeQueries changeQueries;
+  private final ConnectedReader cluster;
+  private final Function<TableSchema, ConnectedReader> current;
   private final CaseInsensitiveStringMap options;
 
   /**
    * @param current returns the cluster for a table that is read at the statement's timestamp, and
    *     therefore with its transaction's writes
-   * @param options read options of the connector
+   * @param options read options, by the keys of {@link ConnectorOption}
    */
-  PlanBinder(
-      TikvCluster cluster,
-      Function<TableSchema, TikvCluster> current,
-      Configuration settings,
+  public PlanBinder(
+      EngineContext engine,
+      ConnectedReader cluster,
+      Function<TableSchema, ConnectedReader> current,
+      TableFactory tables,
       Map<String, String> options) {
     Map<String, String> all = new HashMap<>(options);
     all.put(
         ConnectorOption.AUTO_STATISTICS.key(),
-        settings.get(SqlSettings.AUTO_STATISTICS).toString());
+        engine.settings().get(SqlSettings.AUTO_STATISTICS).toString());
     // The order of additions differs between the routes anyway.
     all.put(ConnectorOption.FLOATING_SUM.key(), "true");
     // A plan never runs twice, so its snapshot needs no protection after its end.
     all.put(ConnectorOption.HOLD_SECONDS_IDLE.key(), "0");
+    this.tables = tables;
+    this.changeQueries = engine.services().changeQueries();
     this.cluster = cluster;
     this.current = current;
     this.options = NativeTypes.ALL.fixedIn(new CaseInsensitiveStringMap(all));
   }
 
-  LogicalPlan bind(LogicalPlan plan, Object[] parameters, long timestamp) {
+  public LogicalPlan bind(LogicalPlan plan, Object[] parameters, long timestamp) {
     return PlanTrees.transformExpressions(
             ParameterSlot.bind(plan, parameters), StoreArithmetic::rewrite)
         .transformUpWithSubqueries(
@@ -69,17 +81,13 @@ final class PlanBinder {
 
   private Table at(Table table, long timestamp) {
     if (table instanceof ChangelogTable changes) {
-      TikvChangelog log = (TikvChangelog) changes.changelog();
-      ChangeInterval range =
-          new ChangeInterval(
-              log.range().after(), OptionalLong.of(log.range().upTo().orElse(timestamp)));
       return new ChangelogTable(
-          new TikvChangelog(cluster, log.schema(), range, options),
+          changeQueries.bind(changes.changelog(), cluster, options, timestamp),
           changes.changelogContext(),
           changes.resolved());
     }
     SqlTable stored = (SqlTable) table;
-    return TikvTable.of(
+    return tables.create(
         stored.timestamp().isPresent() ? cluster : current.apply(stored.tableSchema()),
         stored.tableSchema(),
         options,
@@ -87,7 +95,7 @@ final class PlanBinder {
   }
 
   /** Returns the value of Spark's setting with which the stores can compute a plan's decimals. */
-  static boolean allowsPrecisionLoss(LogicalPlan plan) {
+  public static boolean allowsPrecisionLoss(LogicalPlan plan) {
     return PlanTrees.expressions(plan).stream().noneMatch(StoreArithmetic::forbidsPrecisionLoss);
   }
 }

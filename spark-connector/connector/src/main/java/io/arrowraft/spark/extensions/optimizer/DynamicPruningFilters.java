@@ -1,4 +1,4 @@
-package io.arrowraft.spark.extensions.catalyst;
+package io.arrowraft.spark.extensions.optimizer;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.scan.ScanRelations;
