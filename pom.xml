@@ -41,6 +41,7 @@
     <module>kv-cluster/store/hosted</module>
     <module>pd</module>
     <module>coprocessor-arrow/read</module>
+    <module>spark-connector/planner</module>
     <module>spark-connector/connector</module>
     <module>spark-connector/runtime</module>
     <module>integration/tools/embedded</module>
@@ -180,6 +181,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-columnar</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-planner</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-dashboard</artifactId><version>${project.version}</version></dependency>

@@ -12,18 +12,14 @@
   <artifactId>arrowraft-spark-connector</artifactId>
   <name>Arrowraft :: spark-connector</name>
   <description>Spark DataSource V2 over the cluster</description>
-  <properties>
-    <!-- Enables @RecordBuilder. -->
-    <javac.processing>-XDrunProcessors</javac.processing>
-  </properties>
 
   <dependencies>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-planner</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-read</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-plan</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-coprocessor-engine</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tables</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId></dependency>
-    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
     <!-- Spark provides Arrow and SLF4J. Vectors of a relocated Arrow could not be passed to Spark. -->
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>provided</scope></dependency>

@@ -13,6 +13,7 @@
   <name>Arrowraft :: sql-engine</name>
   <description>SQL sessions, planning with Catalyst, and execution on the table API</description>
   <dependencies>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-planner</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tables</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-parser</artifactId></dependency>

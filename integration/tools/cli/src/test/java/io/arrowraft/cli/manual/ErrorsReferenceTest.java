@@ -42,7 +42,7 @@ class ErrorsReferenceTest {
 
   @Test
   void sparkConditionsAreUpToDate() throws IOException {
-    SourceComments comments = new SourceComments("spark-connector/connector", TikvException.class);
+    SourceComments comments = new SourceComments("spark-connector/planner", TikvException.class);
     List<List<String>> rows = new ArrayList<>();
     for (TikvException.Code code : TikvException.Code.values()) {
       TikvException error = (TikvException) TikvException.of(code, "");

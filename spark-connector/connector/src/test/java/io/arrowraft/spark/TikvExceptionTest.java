@@ -1,4 +1,4 @@
-package io.arrowraft.spark.planner.error;
+package io.arrowraft.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,9 +11,8 @@ import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.pd.client.PdException;
-import io.arrowraft.spark.FakeCatalog;
-import io.arrowraft.spark.FakeTikvCluster;
-import io.arrowraft.spark.ShopTables;
+import io.arrowraft.spark.planner.error.ClusterFailures;
+import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.error.TikvException.Code;
 import java.util.List;
 import org.apache.spark.SparkArithmeticException;
