@@ -8,18 +8,16 @@
  *
  * <ul>
  *   <li>{@link io.arrowraft.spark.catalog catalog}: tables, DDL and stored procedures.
- *   <li>{@link io.arrowraft.spark.planner.scan read}: scan planning, pushdown, access paths and
- *       readers.
+ *   <li>{@link io.arrowraft.spark.keyvalue keyvalue}: scans of raw and transactional key-value
+ *       pairs.
  *   <li>{@link io.arrowraft.spark.write write}: batch writes, streaming writes, row-level
  *       operations and imports.
  *   <li>{@link io.arrowraft.spark.changelog changelog}: batch and streaming change queries.
- *   <li>{@link io.arrowraft.spark.planner.statistics statistics}: table statistics and {@code
- *       ANALYZE TABLE}.
- *   <li>{@link io.arrowraft.spark.extensions extensions}: all Catalyst rules and strategies,
- *       including the workarounds for Spark bugs.
- *   <li>{@link io.arrowraft.spark.cluster cluster}, {@link io.arrowraft.spark.options options},
- *       {@link io.arrowraft.spark.planner.types types} and {@link io.arrowraft.spark.planner.error
- *       error}: code that the other packages share.
+ *   <li>{@link io.arrowraft.spark.extensions extensions}: the Catalyst rules and strategies of a
+ *       session, including the workarounds for Spark bugs.
+ *   <li>{@link io.arrowraft.spark.cluster cluster}: cluster access and service safe points.
+ *   <li>{@code planner}: the module that the SQL server shares, with types, pushdown, statistics,
+ *       scans and pipelines.
  * </ul>
  *
  * <h2>The path of a query</h2>

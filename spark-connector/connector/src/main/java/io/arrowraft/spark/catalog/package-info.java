@@ -1,7 +1,7 @@
 /**
  * The Spark tables that {@code TikvCatalog} and {@code TikvSource} return. A table creates the scan
  * builders and write builders of its queries. DDL is translated in {@link
- * io.arrowraft.spark.planner.ddl catalog.ddl}, and stored procedures are in {@link
+ * io.arrowraft.spark.planner.ddl planner.ddl}, and stored procedures are in {@link
  * io.arrowraft.spark.catalog.procedure catalog.procedure}.
  *
  * <p>Reading order:

@@ -4,11 +4,11 @@
  * starts. {@code FinalRules} adds the remaining rules when a catalog is first used, because Spark
  * has no extension point at the end of its optimizer.
  *
- * <p>The subpackages contain late pushdown and join filters ({@link
+ * <p>The subpackages contain the optimization of Spark jobs ({@link
  * io.arrowraft.spark.extensions.optimizer extensions.optimizer}), support for cached tables ({@link
  * io.arrowraft.spark.extensions.cache extensions.cache}), workarounds for Spark bugs ({@link
- * io.arrowraft.spark.extensions.workarounds extensions.workarounds}) and utilities for Catalyst
- * trees ({@link io.arrowraft.spark.extensions.catalyst extensions.catalyst}).
+ * io.arrowraft.spark.extensions.workarounds extensions.workarounds}) and the analysis of writes
+ * ({@link io.arrowraft.spark.extensions.write extensions.write}).
  *
  * <p>Reading order:
  *

@@ -5,8 +5,8 @@
  * <ul>
  *   <li>{@code SupportedSpark} rejects other versions, and detects the features that only some
  *       supported versions have.
- *   <li>{@code SparkInternals} and {@code CatalogLookup} access the parts of Spark whose names or
- *       types differ.
+ *   <li>{@code CatalogLookup} and the planner's {@code SparkInternals} access the parts of Spark
+ *       whose names or types differ.
  * </ul>
  *
  * <p>Invariants:

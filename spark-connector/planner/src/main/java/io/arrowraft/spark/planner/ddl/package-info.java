@@ -10,7 +10,7 @@
  *       implements index DDL.
  *   <li>{@code ExpressionTranslator} converts SQL to stored expressions, for {@code
  *       ColumnDefaults}, {@code GeneratedColumns} and {@code StoredConstraint}.
- *   <li>{@code InheritedKeys}, {@code SchemaEvolution} and {@code StreamTables} handle schema
+ *   <li>{@code InheritedKeys}, {@code SchemaEvolution} and {@code SchemaMerge} handle schema
  *       changes that are part of a write.
  * </ol>
  *

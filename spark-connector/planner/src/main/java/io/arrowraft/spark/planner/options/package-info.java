@@ -1,8 +1,8 @@
 /**
- * Parses and validates the options of catalogs, reads and writes. Start with {@code
- * TikvReadOptions}, which also merges options from different sources. {@code TikvWriteOptions} and
- * {@code ChangelogOptions} cover writes and change queries, and {@code ClusterLocation} identifies
- * a cluster. {@code JdbcOptions} handles the options of a job that was written for JDBC.
+ * Parses and validates the options of catalogs and reads. Start with {@code TikvReadOptions}, which
+ * also merges options from different sources. {@code ConnectorOption} declares all options, and
+ * {@code ClusterLocation} identifies a cluster. {@code JdbcOptions} handles the options of a job
+ * that was written for JDBC.
  *
  * <p>Invariants:
  *

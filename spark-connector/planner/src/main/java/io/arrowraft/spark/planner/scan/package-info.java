@@ -1,9 +1,8 @@
 /**
- * Driver-side scan planning, from Spark's pushdown calls to statistics and tasks. The subpackages
- * translate expressions ({@link io.arrowraft.spark.planner.pushdown read.pushdown}), choose indexes
- * ({@link io.arrowraft.spark.planner.access read.access}), read batches on executors ({@link
- * io.arrowraft.spark.planner.columnar read.columnar}) and scan key-value pairs ({@link
- * io.arrowraft.spark.keyvalue read.keyvalue}).
+ * Scan planning, from Spark's pushdown calls to statistics and tasks. It uses {@link
+ * io.arrowraft.spark.planner.pushdown pushdown} to translate expressions, {@link
+ * io.arrowraft.spark.planner.access access} to choose indexes, and {@link
+ * io.arrowraft.spark.planner.columnar columnar} to read batches in tasks.
  *
  * <p>Reading order:
  *

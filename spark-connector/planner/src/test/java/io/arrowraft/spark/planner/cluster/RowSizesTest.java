@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.cluster.TikvCluster;
 import io.arrowraft.spark.planner.cluster.connection.ClusterStatistics;
 import io.arrowraft.spark.planner.statistics.RangeSize;
 import io.arrowraft.table.DataType;
@@ -59,8 +58,8 @@ class RowSizesTest {
     List<RegionSlice> ofRows = List.of(regions[regions.length - 1]);
     ClusterStatistics statistics =
         stub(ClusterStatistics.class, Map.of("size", RangeSize.reported(ofRows)));
-    TikvCluster cluster =
-        stub(TikvCluster.class, Map.of("statistics", statistics, "regions", List.of(regions)));
+    ClusterReader cluster =
+        stub(ClusterReader.class, Map.of("statistics", statistics, "regions", List.of(regions)));
     return RowSizes.of(cluster, PEOPLE, ofRows);
   }
 

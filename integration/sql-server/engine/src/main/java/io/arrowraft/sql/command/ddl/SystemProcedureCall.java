@@ -190,7 +190,12 @@ final class SystemProcedureCall {
     schemas.catalog().existingTable(table);
     LocalScan scan =
         (LocalScan)
-            schemas.context().engine().services().catalogs().procedures()
+            schemas
+                .context()
+                .engine()
+                .services()
+                .catalogs()
+                .procedures()
                 .loadProcedure(Identifier.of(new String[] {"system"}, procedure))
                 .bind(new StructType())
                 .call(

@@ -8,9 +8,6 @@
  *   <li>{@code ClusterStatistics} provides row counts and table statistics; {@code
  *       CachingClusterStatistics} implements it, and {@code BackgroundAnalysis} keeps the
  *       statistics current. {@code RangeSizes} looks up regions and their sizes.
- *   <li>{@code ClusterHistory} provides changes between timestamps; {@code StoredHistory}
- *       implements it.
- *   <li>{@code KeyValueSource} reads raw and transactional key-value pairs.
  * </ol>
  *
  * <p>Invariant: a client is never serialized. An object that is sent to executors contains the

@@ -1,14 +1,12 @@
-package io.arrowraft.spark;
+package io.arrowraft.spark.planner.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.spark.FakeTikvCluster;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
-import io.arrowraft.spark.planner.scan.RuntimeFilteredBatch;
-import io.arrowraft.spark.planner.scan.TikvBatch;
-import io.arrowraft.spark.planner.scan.TikvScanBuilder;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;

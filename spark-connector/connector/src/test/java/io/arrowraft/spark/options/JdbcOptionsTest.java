@@ -1,10 +1,12 @@
-package io.arrowraft.spark.planner.options;
+package io.arrowraft.spark.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.arrowraft.spark.TikvSource;
+import io.arrowraft.spark.planner.options.JdbcOptions;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,11 @@
-package io.arrowraft.spark.planner.options;
+package io.arrowraft.spark.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.spark.TikvSource;
 import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.options.TikvReadOptions;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.spark.sql.connector.catalog.Identifier;
