@@ -1,11 +1,10 @@
 package io.arrowraft.sql.bind;
 
-import io.arrowraft.client.options.LockWaitPolicy;
-import io.arrowraft.spark.planner.pushdown.RowIdColumn;
-import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.WritePlan;
+import io.arrowraft.sql.optimize.dml.ChangePlanner;
+import io.arrowraft.sql.optimize.dml.ChangedTable;
 import io.arrowraft.sql.parser.tree.query.ColumnAssignment;
 import io.arrowraft.sql.parser.tree.query.DeleteStatement;
 import io.arrowraft.sql.parser.tree.query.Expr;
@@ -13,15 +12,13 @@ import io.arrowraft.sql.parser.tree.query.From;
 import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.parser.tree.query.SearchClauses;
 import io.arrowraft.sql.parser.tree.query.UpdateStatement;
-import io.arrowraft.sql.session.Privilege;
-import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /**
@@ -61,7 +58,8 @@ final class ChangeBinder {
         delete.targets().isEmpty()
             ? List.of(onlyTable())
             : delete.targets().stream().map(name -> tableNamed(name.parts())).toList();
-    return toPlan(selectKeys(changed, Privilege.DELETE), delete.ignore());
+    ChangePlanner planner = ChangePlanner.forDelete(planning);
+    return planner.plan(queries.optimize(selectKeys(changed, planner).plan()), delete.ignore());
   }
 
   WritePlan plan(UpdateStatement update) {
@@ -70,21 +68,19 @@ final class ChangeBinder {
         assignments.stream()
             .map(assignment -> joined ? owner(assignment.column()) : onlyTable())
             .toList();
-    Selection selection = selectKeys(owners, Privilege.UPDATE);
+    ChangePlanner planner = ChangePlanner.forUpdate(planning);
+    Selection selection = selectKeys(owners, planner);
     ColumnValues values = selection.values();
     int keyCount = values.size();
     for (int i = 0; i < assignments.size(); i++) {
-      WritePlan.Target target = selection.targets().get(owners.get(i));
-      values.update(target.table(), assignments.get(i), target.inputs(), joined);
+      ChangedTable target = selection.targets().get(owners.get(i));
+      target.assign(values.update(target.schema(), assignments.get(i), joined));
     }
-    // Unlike SET a = 1, SET a = b can reveal a stored value.
     if (selection.columns().all().stream()
         .anyMatch(column -> values.read(keyCount, column.value()))) {
-      for (WritePlan.Target target : selection.targets().values()) {
-        planning.require(Privilege.SELECT, target.table().tableName());
-      }
+      planner.requireSelectPrivilege();
     }
-    return toPlan(selection, update.ignore());
+    return planner.plan(queries.optimize(selection.plan()), update.ignore());
   }
 
   /** The rows to change, with a select list that starts with the key of each changed table. */
@@ -92,50 +88,37 @@ final class ChangeBinder {
       LogicalPlan rows,
       FromColumns columns,
       ColumnValues values,
-      Map<From.Table, WritePlan.Target> targets) {}
+      Map<From.Table, ChangedTable> targets) {
+    /**
+     * The values are computed above the limit, so that only the changed rows can make them fail.
+     */
+    LogicalPlan plan() {
+      return values.plan(rows);
+    }
+  }
 
-  private Selection selectKeys(List<From.Table> changed, Privilege privilege) {
-    Map<From.Table, TableSchema> schemas = new LinkedHashMap<>();
-    Map<From.Table, LogicalPlan> locked = new HashMap<>();
-    for (From.Table table : tables.stream().filter(changed::contains).toList()) {
-      TableSchema schema = planning.table(table.name().parts(), privilege);
-      schemas.put(table, schema);
-      locked.put(table, lockedRows(schema));
+  private Selection selectKeys(List<From.Table> changed, ChangePlanner planner) {
+    Map<From.Table, ChangedTable> targets = new LinkedHashMap<>();
+    for (From.Table table : tables) {
+      if (changed.contains(table)) {
+        targets.put(table, planner.addTarget(table.name().parts()));
+      }
+    }
+    if (joined || select.where() != null || select.trailing().sortsOrLimits()) {
+      planner.requireSelectPrivilege();
     }
     SelectBinder binder = new SelectBinder(queries, select, scope);
-    Relation from = binder.from(locked);
+    Relation from = binder.from(targets);
     LogicalPlan rows = binder.selection(from);
     ColumnValues values = new ColumnValues(queries, binder.block());
-    Map<From.Table, WritePlan.Target> targets = new LinkedHashMap<>();
-    schemas.forEach(
-        (table, schema) -> {
-          targets.put(table, new WritePlan.Target(schema, values.size(), new ArrayList<>()));
-          for (String key : RowIdColumn.rowId(schema).fieldNames()) {
-            List<String> name = List.of(databaseOf(table), table.alias(), key);
-            values.add(from.columns().find(name, Clause.VALUES).value());
-          }
-        });
+    targets.forEach(
+        (table, target) -> target.selectKey(key -> values.add(columnOf(table, key, from))));
     return new Selection(rows, from.columns(), values, targets);
   }
 
-  /**
-   * {@code DELETE FROM t WHERE a = 1} requires the privilege to read, but {@code DELETE FROM t}
-   * does not.
-   */
-  private LogicalPlan lockedRows(TableSchema table) {
-    if (joined || select.where() != null || select.trailing().sortsOrLimits()) {
-      planning.require(Privilege.SELECT, table.tableName());
-    }
-    return planning.relation(
-        SqlTable.of(table).locked(LockWaitPolicy.WAIT, /* withChildren= */ false));
-  }
-
-  /** The values are computed above the limit, so that only the changed rows can make them fail. */
-  private WritePlan toPlan(Selection selection, boolean ignore) {
-    return new WritePlan.Change(
-        queries.optimize(selection.values().plan(selection.rows())),
-        List.copyOf(selection.targets().values()),
-        ignore);
+  private Attribute columnOf(From.Table table, String column, Relation from) {
+    List<String> name = List.of(databaseOf(table), table.alias(), column);
+    return from.columns().find(name, Clause.VALUES).value();
   }
 
   private From.Table onlyTable() {
@@ -181,10 +164,7 @@ final class ChangeBinder {
 
   private From.Table tableNamed(List<String> name) {
     return tables.stream()
-        .filter(
-            table ->
-                new FromColumns.Entry(databaseOf(table), table.alias(), "", null, false, null)
-                    .belongsTo(name))
+        .filter(table -> FromColumns.refersTo(name, databaseOf(table), table.alias()))
         .filter(table -> isKnownAs(table, name))
         .findFirst()
         .orElseThrow(

@@ -119,15 +119,13 @@ final class ColumnValues {
   /**
    * Adds an assignment to a column of an existing row.
    *
-   * @param inputs the earlier assignments to that row, to which this one is added
+   * @param joined whether the statement has several tables
    */
-  void update(
-      TableSchema table, ColumnAssignment assignment, List<ColumnInput> inputs, boolean joined) {
+  ColumnInput update(TableSchema table, ColumnAssignment assignment, boolean joined) {
     FromColumns.Entry target = target(block.columns(), assignment.column());
     int column = InsertTarget.position(table, target.name());
     ColumnInput input = add(table, column, assignment.value());
-    inputs.removeIf(earlier -> earlier.column() == column);
-    inputs.add(input);
+
     ExprId old = target.value().exprId();
     if (joined || input.ordinal() == ColumnInput.DEFAULT) {
       unreadable.put(
@@ -136,6 +134,7 @@ final class ColumnValues {
       Attribute assigned = stored(table, input);
       block.setColumns(block.columns().map(each -> each.exprId().equals(old) ? assigned : each));
     }
+    return input;
   }
 
   static FromColumns.Entry target(FromColumns columns, Expr.Name name) {

@@ -80,7 +80,8 @@ final class CommonTable {
           QueryBinder.asTable(
               mayRecurse
                   ? recursive()
-                  : SessionCalls.keep(queries.bind(written.query(), scope), queries.planning()),
+                  : SessionCalls.preserveEffects(
+                      queries.bind(written.query(), scope), queries.planning()),
               written.columns());
       if (rows.deterministic() || scope.outer() != null) {
         return rows;

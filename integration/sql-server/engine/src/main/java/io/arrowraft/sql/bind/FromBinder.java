@@ -7,12 +7,12 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.mysql.OperatorCalls;
 import io.arrowraft.sql.optimize.Planning;
-import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.optimize.dml.ChangedTable;
+import io.arrowraft.sql.parser.text.StatementTraits;
 import io.arrowraft.sql.parser.tree.query.From;
 import io.arrowraft.sql.parser.tree.query.JoinCriteria;
 import io.arrowraft.sql.parser.tree.query.LockingClause;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,18 +45,18 @@ final class FromBinder {
   private final QueryBinder queries;
   private final QueryBlock block;
   private final List<LockingClause> locks;
-  private final Map<From.Table, LogicalPlan> targets;
+  private final Map<From.Table, ChangedTable> targets;
   private final Set<String> aliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final Set<String> qualifiedAliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
   /**
-   * @param targets the rows of the tables that a statement changes
+   * @param targets the tables that a statement changes
    */
   FromBinder(
       QueryBinder queries,
       QueryBlock block,
       List<LockingClause> locks,
-      Map<From.Table, LogicalPlan> targets) {
+      Map<From.Table, ChangedTable> targets) {
     this.queries = queries;
     this.block = block;
     this.locks = locks;
@@ -115,7 +115,7 @@ final class FromBinder {
         null,
         derived.alias(),
         QueryBinder.asTable(
-            SessionCalls.keep(queries.bind(derived.query(), scope), queries.planning()),
+            SessionCalls.preserveEffects(queries.bind(derived.query(), scope), queries.planning()),
             derived.columns()));
   }
 
@@ -126,11 +126,13 @@ final class FromBinder {
       return named(null, table.alias(), common.get().reference());
     }
     Planning planning = queries.planning();
-    LogicalPlan rows = targets.containsKey(table) ? targets.get(table) : stored(table);
+    LogicalPlan rows = targets.containsKey(table) ? targets.get(table).lockedRows() : stored(table);
     return named(
         planning.qualify(table.name().parts()).namespace(),
         table.alias(),
-        targets.containsKey(table) || mentionsRowId(planning.text()) ? withRowId(rows) : rows);
+        targets.containsKey(table) || StatementTraits.hasNameEndingWith(planning.text(), "_row_id")
+            ? withRowId(rows)
+            : rows);
   }
 
   private LogicalPlan stored(From.Table table) {
@@ -141,12 +143,6 @@ final class FromBinder {
             ? planning.mysqlView(table.name().parts(), queries::view)
             : Optional.empty();
     return view.orElseGet(() -> planning.relation(table.name().parts(), time, table.version()));
-  }
-
-  private static boolean mentionsRowId(SqlText text) {
-    return text.tokens().stream()
-        .anyMatch(
-            token -> token.isName() && token.text().toLowerCase(Locale.ROOT).endsWith("_row_id"));
   }
 
   /** Adds the hidden key of a table without a primary key. */

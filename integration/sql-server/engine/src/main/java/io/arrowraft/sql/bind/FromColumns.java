@@ -40,15 +40,23 @@ record FromColumns(List<Entry> all, List<Entry> visible) {
 
     /** Returns whether a possibly empty qualifier refers to this column's table. */
     boolean belongsTo(List<String> qualifier) {
-      int size = qualifier.size();
-      return (size < 1 || qualifier.get(size - 1).equalsIgnoreCase(table))
-          && (size < 2 || qualifier.get(size - 2).equalsIgnoreCase(database));
+      return refersTo(qualifier, database, table);
     }
 
     boolean isNamed(List<String> parts) {
       int last = parts.size() - 1;
       return parts.get(last).equalsIgnoreCase(name) && belongsTo(parts.subList(0, last));
     }
+  }
+
+  /**
+   * Returns true for the qualifiers {@code shop.t}, {@code t} and none, if the table is {@code
+   * shop.t}.
+   */
+  static boolean refersTo(List<String> qualifier, String database, String table) {
+    int size = qualifier.size();
+    return (size < 1 || qualifier.get(size - 1).equalsIgnoreCase(table))
+        && (size < 2 || qualifier.get(size - 2).equalsIgnoreCase(database));
   }
 
   /** Returns the output of a plan as the columns of one table. */

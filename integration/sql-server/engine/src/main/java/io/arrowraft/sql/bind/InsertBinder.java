@@ -87,14 +87,10 @@ final class InsertBinder {
   }
 
   private Values row(List<Expr> row) {
-    if (!row.isEmpty() || !insert.columns().isEmpty()) {
-      target.requireCount(row.size());
-    }
+    // INSERT INTO t VALUES () gives all columns their defaults.
+    boolean onlyDefaults = row.isEmpty() && insert.columns().isEmpty();
     ColumnValues values = new ColumnValues(queries, new QueryBlock(Scope.EMPTY));
-    List<ColumnInput> inputs =
-        IntStream.range(0, row.size())
-            .mapToObj(i -> values.insert(table, target.columns().get(i), row.get(i)))
-            .toList();
+    List<ColumnInput> inputs = onlyDefaults ? List.of() : target.bindValues(row, values::insert);
     return new Values(queries.optimize(values.plan(new OneRowRelation())), inputs);
   }
 
@@ -125,13 +121,9 @@ final class InsertBinder {
       rows = ImplicitOrder.enforce(queries.bind(query, scope));
       count = rows.output().size();
     }
-    target.requireCount(count);
     ColumnValues values = new ColumnValues(queries, new QueryBlock(Scope.EMPTY));
     List<Attribute> output = list(rows.output());
-    List<ColumnInput> inputs =
-        IntStream.range(0, count)
-            .mapToObj(i -> values.add(table, target.columns().get(i), output.get(i)))
-            .toList();
+    List<ColumnInput> inputs = target.bindValues(output.subList(0, count), values::add);
     Upsert upsert =
         insert.updates().isEmpty()
             ? null
@@ -193,20 +185,15 @@ final class InsertBinder {
   private Upsert upsert(FromColumns others, Function<Attribute, UpsertArgument> fromSource) {
     QueryBlock block = new QueryBlock(Scope.EMPTY);
     FromColumns existing = rowOf(Origin.EXISTING, table.name());
-    Predicate<FromColumns.Entry> isNew = column -> table.column(column.name()).isEmpty();
-    block.setColumns(
-        existing.and(
-            new FromColumns(
-                others.all().stream()
-                    .filter(isNew.or(column -> !table.name().equalsIgnoreCase(column.table())))
-                    .toList(),
-                others.visible().stream().filter(isNew).toList())));
+    block.setColumns(existing.and(notHiddenByTable(others)));
     block.setProposedRow(rowOf(Origin.PROPOSED, table.name()));
     ColumnValues values = new ColumnValues(queries, block);
     List<ColumnInput> inputs = new ArrayList<>();
     for (ColumnAssignment assignment : insert.updates()) {
       ColumnValues.target(existing, assignment.column());
-      values.update(table, assignment, inputs, false);
+      ColumnInput input = values.update(table, assignment, /* joined= */ false);
+      inputs.removeIf(earlier -> earlier.column() == input.column());
+      inputs.add(input);
     }
     others.all().stream()
         .map(FromColumns.Entry::value)
@@ -217,17 +204,30 @@ final class InsertBinder {
       queries.planning().require(Privilege.SELECT, table.tableName());
     }
     int firstSlot = queries.planning().slotCount();
-    List<NamedExpression> row = new ArrayList<>();
-    arguments
-        .keySet()
-        .forEach(
-            column ->
-                row.add(
-                    Projection.define(
-                        column,
-                        new ParameterSlot(
-                            firstSlot + row.size(), column.dataType(), column.nullable()))));
-    QueryPlan plan = queries.optimize(values.plan(new Project(seq(row), new OneRowRelation())));
+    QueryPlan plan = queries.optimize(values.plan(rowOfArguments(firstSlot)));
     return new Upsert(new Values(plan, inputs), firstSlot, List.copyOf(arguments.values()));
+  }
+
+  /**
+   * In {@code INSERT t SELECT a FROM u ON DUPLICATE KEY UPDATE b = a}, the last name means {@code
+   * t.a}.
+   */
+  private FromColumns notHiddenByTable(FromColumns others) {
+    Predicate<FromColumns.Entry> hasOtherName = column -> table.column(column.name()).isEmpty();
+    Predicate<FromColumns.Entry> hasOtherTable =
+        column -> !table.name().equalsIgnoreCase(column.table());
+    return new FromColumns(
+        others.all().stream().filter(hasOtherName.or(hasOtherTable)).toList(),
+        others.visible().stream().filter(hasOtherName).toList());
+  }
+
+  private LogicalPlan rowOfArguments(int firstSlot) {
+    List<NamedExpression> row = new ArrayList<>();
+    for (Attribute column : arguments.keySet()) {
+      Expression slot =
+          new ParameterSlot(firstSlot + row.size(), column.dataType(), column.nullable());
+      row.add(Projection.define(column, slot));
+    }
+    return new Project(seq(row), new OneRowRelation());
   }
 }

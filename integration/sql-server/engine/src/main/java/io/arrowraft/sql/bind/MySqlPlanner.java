@@ -3,6 +3,7 @@ package io.arrowraft.sql.bind;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.AggregateCalls;
+import io.arrowraft.sql.expression.mysql.EvaluationModes;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.PlannedStatement;
@@ -10,7 +11,7 @@ import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.optimize.SessionQuery;
 import io.arrowraft.sql.optimize.StatementPlanner;
-import io.arrowraft.sql.parser.StatementParser;
+import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.query.DataStatement;
 import io.arrowraft.sql.parser.tree.query.DeleteStatement;
@@ -37,8 +38,8 @@ import scala.Option;
 public final class MySqlPlanner implements StatementPlanner {
   @Override
   public PlannedStatement plan(SqlText text, Planning planning) {
-    DataStatement statement = StatementParser.parse(text, text.tokens());
-    MySqlFunctions.setModes(
+    DataStatement statement = MySqlParser.parseData(text);
+    EvaluationModes.set(
         planning.isStrict() && failsOnInvalidValues(statement),
         planning.hasMode(SqlMode.ERROR_FOR_DIVISION_BY_ZERO),
         planning.hasMode(SqlMode.NO_UNSIGNED_SUBTRACTION));
@@ -160,7 +161,7 @@ public final class MySqlPlanner implements StatementPlanner {
     return (text, planning) -> {
       QueryBinder queries = new QueryBinder(planning);
       queries.stars = stars;
-      if (!(StatementParser.parse(text, text.tokens()) instanceof SelectStatement read)
+      if (!(MySqlParser.parseData(text) instanceof SelectStatement read)
           || !read.into().isEmpty()) {
         throw SqlError.SYNTAX.exception("A view needs a query without INTO.");
       }

@@ -9,7 +9,7 @@ import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.QueryPlan;
-import io.arrowraft.sql.parser.StatementParser;
+import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.tree.query.LimitClause;
 import io.arrowraft.sql.parser.tree.query.Query;
 import io.arrowraft.sql.parser.tree.query.SelectStatement;
@@ -128,8 +128,7 @@ final class QueryBinder {
     planning = inner;
     stars = null;
     try {
-      SelectStatement read =
-          (SelectStatement) StatementParser.parse(inner.text(), inner.text().tokens());
+      SelectStatement read = (SelectStatement) MySqlParser.parseData(inner.text());
       return asTable(bind(read.query(), Scope.EMPTY), columns);
     } finally {
       planning = outer;

@@ -7,6 +7,7 @@ import io.arrowraft.sql.catalog.metadata.SystemRelation;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.optimize.SessionCall;
+import io.arrowraft.sql.optimize.dml.ChangedTable;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.From;
 import io.arrowraft.sql.parser.tree.query.LimitClause;
@@ -59,7 +60,7 @@ final class SelectBinder {
   }
 
   /** Binds the tables; see {@link FromBinder}. */
-  Relation from(Map<From.Table, LogicalPlan> targets) {
+  Relation from(Map<From.Table, ChangedTable> targets) {
     return new FromBinder(queries, block, select.trailing().locks(), targets).bind(select.from());
   }
 

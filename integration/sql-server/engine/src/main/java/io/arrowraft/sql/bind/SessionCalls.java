@@ -12,6 +12,7 @@ import io.arrowraft.sql.optimize.PlanTrees;
 import io.arrowraft.sql.optimize.Planning;
 import io.arrowraft.sql.optimize.SessionCall;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.StatementTraits;
 import io.arrowraft.sql.session.NamedLocks;
 import io.arrowraft.sql.session.StatementContext;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -51,12 +51,7 @@ final class SessionCalls {
   /** {@code LAST_INSERT_ID()} is a parameter of the plan, unless the statement can change it. */
   static boolean isFunction(String name, int arguments, SqlText text) {
     return (name.equals("last_insert_id") && arguments == 0)
-        ? IntStream.range(0, text.tokens().size())
-            .anyMatch(
-                i ->
-                    text.token(i).is("LAST_INSERT_ID")
-                        && text.token(i + 1).is("(")
-                        && !text.token(i + 2).is(")"))
+        ? StatementTraits.setsLastInsertId(text)
         : FUNCTIONS.contains(name);
   }
 
@@ -203,7 +198,7 @@ final class SessionCalls {
    * the variables and locks of a statement depend, as in {@code FROM t, (SELECT @n := 0) AS start}.
    * As in MySQL, a table that uses them is computed completely before the outer query reads it.
    */
-  static LogicalPlan keep(LogicalPlan rows, Planning planning) {
+  static LogicalPlan preserveEffects(LogicalPlan rows, Planning planning) {
     boolean usesSession =
         PlanTrees.expressions(rows).stream().anyMatch(SessionCall.class::isInstance);
     boolean matters =

@@ -116,36 +116,40 @@ final class SubqueryBinder {
         : rows;
   }
 
-  /** Returns an expression that is true exactly if a quantified comparison has the wanted value. */
+  /**
+   * Returns an expression that is true exactly if a quantified comparison has the wanted value.
+   * {@code a IN (SELECT b ...)} is true if a row has {@code a = b}, and false if no row has {@code
+   * a = b OR (a = b) IS NULL}.
+   */
   Expression test(QuantifiedComparison quantified, List<Expression> left, boolean wanted) {
     LogicalPlan rows = bind(quantified.query());
-    Expression decides = decides(quantified, left, rows);
-    return wanted != quantified.isAll()
-        ? exists(new Filter(decides, rows))
-        : new Not(
-            exists(
-                new Filter(
-                    decides.nullable() ? new Or(decides, new IsNull(decides)) : decides, rows)));
+    Expression deciding = decidingCondition(quantified, left, rows);
+    boolean oneRowSuffices = wanted != quantified.isAll();
+    if (oneRowSuffices) {
+      return exists(new Filter(deciding, rows));
+    }
+    Expression mayDecide = deciding.nullable() ? new Or(deciding, new IsNull(deciding)) : deciding;
+    return new Not(exists(new Filter(mayDecide, rows)));
   }
 
   /** Returns the value of a quantified comparison, which may be unknown. */
   Expression value(QuantifiedComparison quantified, List<Expression> left) {
     LogicalPlan rows = bind(quantified.query());
-    Expression decides = decides(quantified, left, rows);
-    Expression decided = exists(new Filter(decides, rows));
-    if (decides.nullable()) {
+    Expression deciding = decidingCondition(quantified, left, rows);
+    Expression decided = exists(new Filter(deciding, rows));
+    if (deciding.nullable()) {
       Expression unknown = new Literal(null, DataTypes.BooleanType);
       decided =
           new If(
               decided,
               Literal.TrueLiteral(),
-              new If(meetsNull(quantified, left), unknown, Literal.FalseLiteral()));
+              new If(isUnknownForSomeRow(quantified, left), unknown, Literal.FalseLiteral()));
     }
     return quantified.isAll() ? new Not(decided) : decided;
   }
 
   /** Returns the condition under which one row makes {@code ANY} true or {@code ALL} false. */
-  private Expression decides(
+  private Expression decidingCondition(
       QuantifiedComparison quantified, List<Expression> left, LogicalPlan rows) {
     requireColumns(left.size(), rows.output().size());
     Expression comparison =
@@ -159,10 +163,10 @@ final class SubqueryBinder {
   }
 
   /** Returns whether the comparison is unknown for some row. */
-  private Expression meetsNull(QuantifiedComparison quantified, List<Expression> left) {
+  private Expression isUnknownForSomeRow(QuantifiedComparison quantified, List<Expression> left) {
     LogicalPlan rows = bind(quantified.query());
     if (left.size() > 1 || !left.get(0).deterministic()) {
-      return exists(new Filter(new IsNull(decides(quantified, left, rows)), rows));
+      return exists(new Filter(new IsNull(decidingCondition(quantified, left, rows)), rows));
     }
     // One pass over the rows suffices: the result is NULL without rows, and 1 if one is NULL.
     Alias hasNull =
@@ -180,8 +184,8 @@ final class SubqueryBinder {
   private Expression exists(LogicalPlan rows) {
     // Catalyst discards the computed columns of the topmost projection, even if a condition reads
     // them.
-    return isJoinable(rows, false)
-        ? joined(
+    return isJoinable(rows, /* scalar= */ false)
+        ? asJoinable(
             select(PlanTrees.literal(1), rows),
             (plan, outer) ->
                 new Exists(
@@ -193,8 +197,8 @@ final class SubqueryBinder {
   private Expression scalar(LogicalPlan rows) {
     // Catalyst needs a second join unless an aggregate is the root of the subquery.
     boolean aggregates = rows instanceof Project project && project.child() instanceof Aggregate;
-    return !dependsOnChance(rows) && isJoinable(rows, true)
-        ? joined(aggregates ? CollapseProject.apply(rows) : rows, SubqueryBinder::scalarOf)
+    return !dependsOnChance(rows) && isJoinable(rows, /* scalar= */ true)
+        ? asJoinable(aggregates ? CollapseProject.apply(rows) : rows, SubqueryBinder::scalarOf)
         : perRow(rows);
   }
 
@@ -218,7 +222,7 @@ final class SubqueryBinder {
     // Catalyst fails if it finds a condition to be false only after moving it into the join.
     LogicalPlan simplified = BooleanSimplification.apply(SimplifyBinaryComparison.apply(rows));
     return (LateralSubquery)
-        joined(
+        asJoinable(
             simplified.transformUp(
                 Trees.everywhere(node -> withSubqueriesBelow(withCorrelationInFilter(node)))),
             (plan, outer) ->
@@ -241,7 +245,7 @@ final class SubqueryBinder {
   /** Catalyst does not decorrelate a subquery in a condition that it has moved into the join. */
   private LogicalPlan withSubqueriesBelow(LogicalPlan node) {
     if (!(node instanceof Filter filter)
-        || !filter.condition().exists(this::isOwn)
+        || !filter.condition().exists(this::refersToBlock)
         || !SubqueryExpression.hasCorrelatedSubquery(filter.condition())) {
       return node;
     }
@@ -265,7 +269,7 @@ final class SubqueryBinder {
         seq(columns), new Filter(condition, new Project(seq(inputs), filter.child())));
   }
 
-  private boolean isOwn(Expression node) {
+  private boolean refersToBlock(Expression node) {
     return block.exported().contains(node);
   }
 
@@ -274,7 +278,7 @@ final class SubqueryBinder {
     return block.exported().isEmpty()
         ? List.of()
         : PlanTrees.expressions(plan).stream()
-            .filter(this::isOwn)
+            .filter(this::refersToBlock)
             .map(OuterReference.class::cast)
             .distinct()
             .toList();
@@ -315,10 +319,10 @@ final class SubqueryBinder {
   /**
    * Returns whether a plan has one of the shapes that Catalyst decorrelates reliably.
    *
-   * @param reduces whether one limit, or one aggregate without groups, may still be passed
+   * @param mayReduceRows whether one limit, or one aggregate without groups, may still be passed
    */
-  private boolean isCorrelatedInFilters(LogicalPlan node, boolean reduces) {
-    if (!node.exists(part -> part.expressions().exists(each -> each.exists(this::isOwn)))) {
+  private boolean isCorrelatedInFilters(LogicalPlan node, boolean mayReduceRows) {
+    if (!node.exists(part -> part.expressions().exists(each -> each.exists(this::refersToBlock)))) {
       return true;
     } else if (!node.expressions().forall(Expression::deterministic)) {
       return false;
@@ -326,25 +330,25 @@ final class SubqueryBinder {
       return Trees.conjuncts(filter.condition()).stream()
               .noneMatch(
                   each ->
-                      each.exists(this::isOwn)
+                      each.exists(this::refersToBlock)
                           && (each.exists(PerRowValue.class::isInstance)
                               || SubqueryExpression.hasSubquery(each)))
           && isCorrelatedInFilters(filter.child(), false);
-    } else if (node.expressions().exists(each -> each.exists(this::isOwn))) {
+    } else if (node.expressions().exists(each -> each.exists(this::refersToBlock))) {
       return false;
     } else if (node instanceof Project || node instanceof Sort) {
-      return isCorrelatedInFilters(node.children().head(), reduces);
+      return isCorrelatedInFilters(node.children().head(), mayReduceRows);
     } else if (node instanceof GlobalLimit limit) {
-      return reduces && isCorrelatedInFilters(limit.child().children().head(), false);
+      return mayReduceRows && isCorrelatedInFilters(limit.child().children().head(), false);
     }
-    return reduces
+    return mayReduceRows
         && node instanceof Aggregate all
         && all.groupingExpressions().isEmpty()
         && isCorrelatedInFilters(all.child(), false);
   }
 
   /** Puts the exported values into the plan, and lists the columns that they read. */
-  private Expression joined(
+  private Expression asJoinable(
       LogicalPlan rows, BiFunction<LogicalPlan, Seq<Expression>, Expression> subquery) {
     Set<Expression> columns = new LinkedHashSet<>();
     UnaryOperator<Expression> toOuter =
@@ -364,7 +368,8 @@ final class SubqueryBinder {
                     block.exported().get(each.exprId()).transformUp(everywhere(toOuter))));
     LogicalPlan plan =
         PlanTrees.transformExpressions(
-            rows, part -> isOwn(part) ? values.get(((OuterReference) part).exprId()) : part);
+            rows,
+            part -> refersToBlock(part) ? values.get(((OuterReference) part).exprId()) : part);
     queries.planning().checkSize(plan);
     return subquery.apply(plan, seq(List.copyOf(columns)));
   }
@@ -376,7 +381,7 @@ final class SubqueryBinder {
     List<Expression> arguments = outerIds.stream().map(block.exported()::get).toList();
     LogicalPlan plan =
         PlanTrees.transformExpressions(
-            rows, part -> isOwn(part) ? new OuterValue((OuterReference) part) : part);
+            rows, part -> refersToBlock(part) ? new OuterValue((OuterReference) part) : part);
     return new PerRowValue(scalarOf(plan, seq(List.of())), ids, arguments);
   }
 }

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.error;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The failure of a statement, as it is reported to the client. */
 public final class SqlException extends RuntimeException {
@@ -8,10 +9,9 @@ public final class SqlException extends RuntimeException {
 
   private final SqlError error;
 
-  /** May be null. */
-  private final String summary;
+  private final @Nullable String summary;
 
-  public SqlException(SqlError error, String message, Throwable cause) {
+  public SqlException(SqlError error, String message, @Nullable Throwable cause) {
     this(error, message, null, cause);
   }
 
@@ -21,7 +21,8 @@ public final class SqlException extends RuntimeException {
    * @param summary the message without those values and without a final period, for users who may
    *     not read them
    */
-  public SqlException(SqlError error, String message, String summary, Throwable cause) {
+  public SqlException(
+      SqlError error, String message, @Nullable String summary, @Nullable Throwable cause) {
     super(message, cause);
     this.error = error;
     this.summary = summary;

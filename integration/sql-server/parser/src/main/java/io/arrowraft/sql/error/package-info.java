@@ -3,4 +3,7 @@
  *
  * <p>Threading: stateless, except that each thread has its own receiver of {@code Warnings}.
  */
+@NullMarked
 package io.arrowraft.sql.error;
+
+import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,8 @@ import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.parser.tree.Statement;
 import io.arrowraft.sql.parser.tree.command.CommandStatement;
 import io.arrowraft.sql.parser.tree.ddl.LoggedStatement;
+import io.arrowraft.sql.parser.tree.query.DataStatement;
+import io.arrowraft.sql.parser.tree.query.Expr;
 import java.util.Optional;
 
 /** Parses the statements of MySQL's dialect. It is the only entry point of this package. */
@@ -20,7 +22,7 @@ public final class MySqlParser {
     if (CommandParser.recognizes(text)) {
       return CommandParser.parse(text);
     }
-    return isDdl(text) ? DdlParser.parse(text) : StatementParser.parse(text, text.tokens());
+    return isDdl(text) ? DdlParser.parse(text) : DataStatementParser.parse(text);
   }
 
   /** Returns whether a statement starts as DDL does. */
@@ -51,5 +53,18 @@ public final class MySqlParser {
       throw new TokenCursor(text).error("IDENTIFIED is allowed only in CREATE USER and ALTER USER");
     }
     return Optional.empty();
+  }
+
+  /** Parses a query or DML, which may have the parameters of a {@code LiftedStatement}. */
+  public static DataStatement parseData(SqlText text) {
+    return DataStatementParser.parse(text);
+  }
+
+  /** Parses a text that is one expression, such as a stored default. */
+  public static Expr parseExpression(SqlText text) {
+    TokenCursor in = new TokenCursor(text);
+    Expr expression = new QueryParser(in).values().expression();
+    in.expectEnd();
+    return expression;
   }
 }

@@ -18,8 +18,7 @@ final class ParsedSql {
   private ParsedSql() {}
 
   static Statement statement(String sql) {
-    SqlText text = SqlText.parse(sql);
-    return StatementParser.parse(text, text.tokens());
+    return MySqlParser.parse(SqlText.parse(sql));
   }
 
   static Query query(String sql) {
@@ -31,7 +30,7 @@ final class ParsedSql {
   }
 
   static Expr expression(String sql, SyntaxOption... options) {
-    return StatementParser.expression(SqlText.parse(sql, Dialect.MYSQL, Set.of(options)));
+    return MySqlParser.parseExpression(SqlText.parse(sql, Dialect.MYSQL, Set.of(options)));
   }
 
   static Expr.Name column(String... parts) {

@@ -12,7 +12,7 @@ import io.arrowraft.sql.command.ddl.ElementSpec.ColumnSpec;
 import io.arrowraft.sql.command.ddl.ElementSpec.ConditionSpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
-import io.arrowraft.sql.parser.StatementParser;
+import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.table.Column;
@@ -168,7 +168,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
         .equals(Optional.of(ExpressionTypes.ofDeclared(old.declared())))) {
       for (TableConstraint check : constraintsOn(old)) {
         ExpressionSql.mysqlText(check.expressions().get(0), table().columns())
-            .map(sql -> StatementParser.expression(SqlText.parse(sql)))
+            .map(sql -> MySqlParser.parseExpression(SqlText.parse(sql)))
             .ifPresent(
                 condition ->
                     dropped.add(

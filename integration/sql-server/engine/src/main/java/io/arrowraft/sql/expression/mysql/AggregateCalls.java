@@ -87,11 +87,12 @@ public final class AggregateCalls {
       Expression separator,
       Expression lengthMax) {
     Expression element = MySqlStringFunctions.concat(values);
-    Expression function = new ListAgg(element, Terms.cast(separator, element.dataType()));
+    Expression function = new ListAgg(element, CatalystNodes.cast(separator, element.dataType()));
     Expression whole =
         complete(
             "group_concat", function, distinct, distinct ? distinctOrder(values, order) : order);
-    return Terms.lenient(MySqlStrings.class, "cut", whole.dataType(), whole, lengthMax);
+    return CatalystNodes.invokeWithSeverity(
+        MySqlStrings.class, "cut", whole.dataType(), whole, lengthMax);
   }
 
   /**
@@ -136,7 +137,9 @@ public final class AggregateCalls {
     return switch (function) {
       case "count" -> MySqlFunctions.groupingKey(value);
       case "sum", "avg" ->
-          WideDecimals.isWide(value) ? Decimals.shown(Terms.copy(value), List.of(value)) : value;
+          WideDecimals.isWide(value)
+              ? Decimals.shown(CatalystNodes.copy(value), List.of(value))
+              : value;
       default -> value;
     };
   }

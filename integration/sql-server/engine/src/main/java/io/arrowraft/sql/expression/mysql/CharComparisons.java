@@ -87,7 +87,8 @@ public final class CharComparisons {
       return value;
     }
     Expression trimmed = new StringTrimRight(value);
-    Expression size = new Greatest(seq(List.of(new Length(trimmed), Terms.literal(length))));
-    return new StringRPad(trimmed, size, Terms.literal(" "));
+    Expression size =
+        new Greatest(seq(List.of(new Length(trimmed), CatalystNodes.literal(length))));
+    return new StringRPad(trimmed, size, CatalystNodes.literal(" "));
   }
 }

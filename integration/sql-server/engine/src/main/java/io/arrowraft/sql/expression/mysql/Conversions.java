@@ -1,37 +1,37 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.DeclaredColumns.castDate;
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
-import static io.arrowraft.sql.expression.mysql.Terms.BOOLEAN;
-import static io.arrowraft.sql.expression.mysql.Terms.DATE;
-import static io.arrowraft.sql.expression.mysql.Terms.DATETIME;
-import static io.arrowraft.sql.expression.mysql.Terms.DOUBLE;
-import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.JSON;
-import static io.arrowraft.sql.expression.mysql.Terms.STRING;
-import static io.arrowraft.sql.expression.mysql.Terms.TIME;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
-import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
-import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
-import static io.arrowraft.sql.expression.mysql.Terms.isDate;
-import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
-import static io.arrowraft.sql.expression.mysql.Terms.isFloating;
-import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
-import static io.arrowraft.sql.expression.mysql.Terms.isJson;
-import static io.arrowraft.sql.expression.mysql.Terms.isNested;
-import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
-import static io.arrowraft.sql.expression.mysql.Terms.isString;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isUntyped;
-import static io.arrowraft.sql.expression.mysql.Terms.lenient;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
-import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
+import static io.arrowraft.sql.expression.mysql.EvaluationModes.sessionZone;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BINARY;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BOOLEAN;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DATE;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DATETIME;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DOUBLE;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.INT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.JSON;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.TIME;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBinary;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBoolean;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDate;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDecimal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isFloating;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isJson;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNested;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isUntyped;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.runtime.MySqlConversions;
@@ -88,7 +88,8 @@ final class Conversions {
     } else if (isString(value)) {
       return DeclaredColumns.plain(value);
     } else if (isDate(value)) {
-      return DeclaredColumns.ifZero(value, Terms.literal(ZeroDates.TEXT), cast(value, STRING));
+      return DeclaredColumns.ifZero(
+          value, CatalystNodes.literal(ZeroDates.TEXT), cast(value, STRING));
     } else if (isBoolean(value)) {
       return cast(number(value), STRING);
     } else if (isFloating(value)) {
@@ -138,7 +139,7 @@ final class Conversions {
               value,
               literal(value.containsTag(DIGITS))));
     } else if (isString(value) || isBinary(value) || isJson(value)) {
-      return lenient(MySqlConversions.class, "toDouble", DOUBLE, numberText(value));
+      return invokeWithSeverity(MySqlConversions.class, "toDouble", DOUBLE, numberText(value));
     } else if (isDateOrTimestamp(value) || isTime(value)) {
       return temporalNumber(value);
     }
@@ -175,7 +176,7 @@ final class Conversions {
       return cast(WideDecimals.castTo(value, type.precision(), type.scale()), type);
     }
     return isString(value) || isJson(value)
-        ? lenient(
+        ? invokeWithSeverity(
             MySqlConversions.class,
             "toDecimal",
             type,
@@ -207,7 +208,7 @@ final class Conversions {
   static Expression integer(Expression given, boolean unsigned) {
     Expression value = DeclaredColumns.numberedChoice(given);
     if (isString(value)) {
-      return lenient(MySqlConversions.class, "toBits", BIGINT, value);
+      return invokeWithSeverity(MySqlConversions.class, "toBits", BIGINT, value);
     } else if (isJson(value)) {
       return rounded(value);
     }
@@ -219,7 +220,8 @@ final class Conversions {
       return invoke(MySqlConversions.class, "nearestLong", BIGINT, number);
     }
     return isDecimal(number) && Decimals.integerDigits(number) > BIGINT_DIGITS
-        ? lenient(MySqlConversions.class, "nearestBits", BIGINT, number, literal(unsigned))
+        ? invokeWithSeverity(
+            MySqlConversions.class, "nearestBits", BIGINT, number, literal(unsigned))
         : cast(rounded(number), BIGINT);
   }
 
@@ -262,7 +264,7 @@ final class Conversions {
    * methods.
    */
   static Expression parsedDatetime(String method, Expression value, DataType type) {
-    return lenient(
+    return invokeWithSeverity(
         MySqlConversions.class,
         method,
         type,
@@ -281,7 +283,7 @@ final class Conversions {
     } else if (isDateOrTimestamp(value)) {
       return invoke(MySqlDates.class, "timeOfDay", TIME, datetime(value));
     }
-    return lenient(MySqlConversions.class, "toTime", TIME, unquoted(value));
+    return invokeWithSeverity(MySqlConversions.class, "toTime", TIME, unquoted(value));
   }
 
   private static Expression unquoted(Expression value) {
@@ -361,20 +363,20 @@ final class Conversions {
                         || (isInteger(branch) && isConstant(branch)))) {
       // As a DOUBLE, IFNULL(f, 0) would show digits that the column does not have.
       conversion = branch -> cast(branch, DataTypes.FloatType);
-    } else if (typed.stream().allMatch(Terms::isNumber)) {
+    } else if (typed.stream().allMatch(OperandTypes::isNumber)) {
       conversion = Decimals::precise;
     } else if (typed.stream().map(Expression::dataType).distinct().count() <= 1
-        || typed.stream().anyMatch(Terms::isNested)
-        || typed.stream().allMatch(Terms::isInterval)) {
+        || typed.stream().anyMatch(OperandTypes::isNested)
+        || typed.stream().allMatch(OperandTypes::isInterval)) {
       return branches;
     } else if (typed.stream().allMatch(branch -> isNumber(branch) || isBoolean(branch))) {
       conversion = Conversions::number;
-    } else if (typed.stream().allMatch(Terms::isDateOrTimestamp)) {
+    } else if (typed.stream().allMatch(OperandTypes::isDateOrTimestamp)) {
       conversion = Conversions::datetime;
     } else {
       // An ENUM remains one, because a choice can return its number.
       conversion =
-          typed.stream().anyMatch(Terms::isBinary)
+          typed.stream().anyMatch(OperandTypes::isBinary)
               ? Conversions::bytes
               : branch -> isString(branch) ? branch : text(branch);
     }

@@ -1,11 +1,11 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
-import static io.arrowraft.sql.expression.mysql.Terms.isUntyped;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isUntyped;
 
 import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
 import io.arrowraft.sql.expression.runtime.WideNumbers;
@@ -29,7 +29,7 @@ final class DecimalComparisons {
 
   /** Returns whether values are compared as decimals, and Spark's common type could round one. */
   static boolean lackCommonType(List<Expression> values) {
-    return values.stream().anyMatch(Terms::isDecimal)
+    return values.stream().anyMatch(OperandTypes::isDecimal)
         && values.stream().allMatch(value -> Decimals.isExact(value) || isUntyped(value))
         && (values.stream().anyMatch(Decimals::exceedsType)
             || integerDigits(values) + Decimals.largest(values, Decimals::usedScale)

@@ -1,16 +1,14 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.coerced;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Decimals.PRECISION_MAX;
 import static io.arrowraft.sql.expression.mysql.Decimals.integerDigits;
 import static io.arrowraft.sql.expression.mysql.Decimals.precise;
 import static io.arrowraft.sql.expression.mysql.Decimals.scale;
 import static io.arrowraft.sql.expression.mysql.Decimals.usedScale;
-import static io.arrowraft.sql.expression.mysql.Terms.DIVISION_BY_ZERO;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.coerced;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.severity;
 import static io.arrowraft.sql.expression.mysql.WideDecimals.digits;
 
 import io.arrowraft.sql.expression.runtime.MySqlOperators;
@@ -160,7 +158,8 @@ final class DecimalOperators {
     return WideDecimals.call(
         method,
         digits(dividend),
-        WideDecimals.call("divisor", digits(divisor), literal(severity(DIVISION_BY_ZERO))));
+        WideDecimals.call(
+            "divisor", digits(divisor), literal(EvaluationModes.divisionByZeroSeverity())));
   }
 
   /** Prefers Spark's default rules if they give the same type, so that Spark can read a view. */
@@ -187,6 +186,6 @@ final class DecimalOperators {
         Decimals.decimal(divisor),
         literal(precision),
         literal(scale),
-        literal(severity(DIVISION_BY_ZERO)));
+        literal(EvaluationModes.divisionByZeroSeverity()));
   }
 }

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
-import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDecimal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.limit.ConstantCall;
@@ -94,7 +94,7 @@ final class Decimals {
 
   /** If one operand is floating, converts those for which Spark's own cast would lack digits. */
   static List<Expression> besideDoubles(List<Expression> operands) {
-    return operands.stream().noneMatch(Terms::isFloating)
+    return operands.stream().noneMatch(OperandTypes::isFloating)
         ? operands
         : operands.stream()
             .map(value -> exceedsType(value) ? Conversions.real(value) : value)
@@ -128,7 +128,7 @@ final class Decimals {
   /** Gives a decimal result another scale, and keeps its digits for {@link #precise}. */
   static Expression shown(Expression result, int scale) {
     if (isDecimal(result) && scale(result) < scale) {
-      Expression padded = Terms.copy(result);
+      Expression padded = CatalystNodes.copy(result);
       padded.setTagValue(PADDED_SCALE, scale);
       return padded;
     } else if (typeScale(result) <= scale) {

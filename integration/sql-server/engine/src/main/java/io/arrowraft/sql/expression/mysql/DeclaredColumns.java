@@ -1,19 +1,19 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.STRING;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
-import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
-import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
-import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
+import static io.arrowraft.sql.expression.mysql.EvaluationModes.sessionZone;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBoolean;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDecimal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
@@ -96,13 +96,13 @@ final class DeclaredColumns {
   /** Like {@link #numbered}, but also for a choice that can return an ENUM or SET column. */
   static Expression numberedChoice(Expression value) {
     return choosesMember(value)
-        ? value.mapChildren(part -> Terms.isString(part) ? Conversions.real(part) : part)
+        ? value.mapChildren(part -> OperandTypes.isString(part) ? Conversions.real(part) : part)
         : numbered(value);
   }
 
   private static boolean choosesMember(Expression value) {
     return (value instanceof If || value instanceof CaseWhen)
-        && Terms.isString(value)
+        && OperandTypes.isString(value)
         && value
             .children()
             .exists(
@@ -133,7 +133,7 @@ final class DeclaredColumns {
   static Expression plain(Expression value) {
     return DeclaredType.of(value).isEmpty() && derivedType(value).isEmpty()
         ? value
-        : Terms.copy(value);
+        : CatalystNodes.copy(value);
   }
 
   /** Returns what later operators must know about a computed value when it becomes a column. */
@@ -217,12 +217,13 @@ final class DeclaredColumns {
   private static boolean isNull(Expression value) {
     return value instanceof Cast cast
         ? isNull(cast.child())
-        : Terms.isUntyped(value) || (value instanceof Literal constant && constant.value() == null);
+        : OperandTypes.isUntyped(value)
+            || (value instanceof Literal constant && constant.value() == null);
   }
 
   /** Like {@link #plain}, but the result is an unsigned integer. */
   static Expression plainUnsigned(Expression value) {
-    Expression plain = Terms.copy(value);
+    Expression plain = CatalystNodes.copy(value);
     plain.setTagValue(STAYS_UNSIGNED, true);
     return plain;
   }
@@ -268,7 +269,7 @@ final class DeclaredColumns {
     return !(value instanceof CurrentTimestampLike
         || value instanceof CurrentDate
         || value instanceof TruncTimestamp
-        || value.children().exists(Terms::isInterval)
+        || value.children().exists(OperandTypes::isInterval)
         || value instanceof DateAdd);
   }
 }

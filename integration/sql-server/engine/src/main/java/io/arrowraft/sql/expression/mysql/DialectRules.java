@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
@@ -74,7 +74,8 @@ public final class DialectRules {
       table.define(
           DEFERRED_ASSIGNMENT, (value, nullOfType) -> convert(value, nullOfType.dataType()));
     } else {
-      MySqlComparisons.define(table);
+      table.keepUnderSparkName("between");
+      MySqlConditionals.define(table);
       MySqlArithmetic.define(table);
       MySqlStringFunctions.define(table);
       MySqlDateFunctions.define(table);

@@ -1,13 +1,13 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
-import static io.arrowraft.sql.expression.mysql.Terms.isDate;
-import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isFloating;
-import static io.arrowraft.sql.expression.mysql.Terms.isInterval;
-import static io.arrowraft.sql.expression.mysql.Terms.isString;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDate;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isFloating;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInterval;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.parser.tree.query.CastType;
@@ -50,7 +50,7 @@ final class FractionDigits {
       Matcher fraction = FRACTION.matcher(String.valueOf(text.value()));
       return OptionalInt.of(fraction.find() ? Math.min(MAX, fraction.group(1).length()) : 0);
     } else if (isString(value) || isFloating(value)) {
-      return Terms.isConstant(value) ? OptionalInt.empty() : OptionalInt.of(MAX);
+      return OperandTypes.isConstant(value) ? OptionalInt.empty() : OptionalInt.of(MAX);
     } else if (isDate(value) || !isTemporal(value)) {
       return OptionalInt.of(Math.min(MAX, Decimals.scale(value)));
     }
@@ -74,7 +74,7 @@ final class FractionDigits {
       return value;
     }
     // Other calls can share a leaf.
-    Expression own = value instanceof LeafExpression ? Terms.copy(value) : value;
+    Expression own = value instanceof LeafExpression ? CatalystNodes.copy(value) : value;
     own.setTagValue(DIGITS, digits.getAsInt());
     return own;
   }

@@ -2,9 +2,9 @@ package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
-import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBinary;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
@@ -34,6 +34,11 @@ final class FunctionTable {
     this.registry = registry;
   }
 
+  /** Builds the call of a function with three arguments. */
+  interface TernaryBody {
+    Expression apply(Expression first, Expression second, Expression third);
+  }
+
   /** The resolved arguments of a call. */
   record CallArguments(String function, List<Expression> all) {
     int size() {
@@ -60,16 +65,6 @@ final class FunctionTable {
             "%s does not accept binary strings. Use CAST(... AS CHAR).", upperCaseName());
       }
       return text(get(position));
-    }
-
-    /** Returns the value of an argument that must be a literal, in upper case. */
-    String keyword(int position) {
-      Object value = get(position).foldable() ? get(position).eval(null) : null;
-      if (value == null) {
-        throw SqlError.INVALID_ARGUMENT.exception(
-            "Argument %d of %s must be a literal, and not NULL.", position + 1, upperCaseName());
-      }
-      return value.toString().toUpperCase(Locale.ROOT);
     }
 
     List<Expression> from(int position, UnaryOperator<Expression> conversion) {
@@ -120,21 +115,25 @@ final class FunctionTable {
           Expression result =
               body.apply(
                   new CallArguments(call.function(), call.from(0, FunctionTable::byteCharacters)));
-          return Terms.isString(result) ? characterBytes(result) : result;
+          return OperandTypes.isString(result) ? characterBytes(result) : result;
         });
   }
 
   /** Reverses {@link #byteCharacters}. */
   static Expression characterBytes(Expression string) {
-    return Terms.invoke(MySqlEncodings.class, "characterBytes", Terms.BINARY, string);
+    return CatalystNodes.invoke(
+        MySqlEncodings.class, "characterBytes", OperandTypes.BINARY, string);
   }
 
   /** Converts a string to one that has a character for each of its bytes. */
   static Expression byteCharacters(Expression value) {
-    return isBinary(value) || Terms.isString(value) || Terms.isJson(value)
+    return isBinary(value) || OperandTypes.isString(value) || OperandTypes.isJson(value)
         ? MySqlCollations.collate(
-            Terms.invoke(
-                MySqlEncodings.class, "byteCharacters", Terms.STRING, Conversions.bytes(value)),
+            CatalystNodes.invoke(
+                MySqlEncodings.class,
+                "byteCharacters",
+                OperandTypes.STRING,
+                Conversions.bytes(value)),
             MySqlCollations.BINARY)
         : value;
   }
@@ -147,6 +146,11 @@ final class FunctionTable {
   /** Defines functions with two arguments. */
   void define(String names, BinaryOperator<Expression> body) {
     define(names, 2, 2, call -> body.apply(call.get(0), call.get(1)));
+  }
+
+  /** Defines functions with three arguments. */
+  void define(String names, TernaryBody body) {
+    define(names, 3, 3, call -> body.apply(call.get(0), call.get(1), call.get(2)));
   }
 
   /** Moves Spark's function of a name, if there is one, to the name with {@link #SPARK_PREFIX}. */

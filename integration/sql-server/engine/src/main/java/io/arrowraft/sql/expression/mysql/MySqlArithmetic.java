@@ -1,31 +1,28 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.Conversions.BIGINT_DIGITS;
 import static io.arrowraft.sql.expression.mysql.Conversions.integer;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
 import static io.arrowraft.sql.expression.mysql.Conversions.real;
 import static io.arrowraft.sql.expression.mysql.Decimals.unsigned;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.DIVISION_BY_ZERO;
-import static io.arrowraft.sql.expression.mysql.Terms.DOUBLE;
-import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.SIGNED_SUBTRACTION;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
-import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
-import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
-import static io.arrowraft.sql.expression.mysql.Terms.isFloating;
-import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
-import static io.arrowraft.sql.expression.mysql.Terms.isInterval;
-import static io.arrowraft.sql.expression.mysql.Terms.isSparkInterval;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
-import static io.arrowraft.sql.expression.mysql.Terms.severity;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DOUBLE;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.INT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBinary;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDecimal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isFloating;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInterval;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isSparkInterval;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.type.DeclaredType;
@@ -61,7 +58,6 @@ import org.apache.spark.sql.catalyst.expressions.Round;
 import org.apache.spark.sql.catalyst.expressions.Signum;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
 import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
-import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DecimalType;
 
 /** Arithmetic and bit operators, mathematical functions, and the aggregates of numbers. */
@@ -215,8 +211,7 @@ final class MySqlArithmetic {
       return MySqlDateFunctions.shift(left, right, true);
     }
     boolean unsigned =
-        (isUnsigned(left) || isUnsigned(right))
-            && !SQLConf.get().getConfString(SIGNED_SUBTRACTION, "false").equals("true");
+        (isUnsigned(left) || isUnsigned(right)) && !EvaluationModes.hasSignedSubtraction();
     return apply(Subtract::new, DecimalOperators::subtract, left, right, unsigned);
   }
 
@@ -260,7 +255,7 @@ final class MySqlArithmetic {
 
   /** Spark's operators fail for a divisor of zero, so it becomes NULL unless that is intended. */
   static Expression divisor(Expression number) {
-    int severity = severity(DIVISION_BY_ZERO);
+    int severity = EvaluationModes.divisionByZeroSeverity();
     return severity == Warnings.FAIL
         ? number
         : invoke(MySqlOperators.class, "divisor", number.dataType(), number, literal(severity));
@@ -277,10 +272,10 @@ final class MySqlArithmetic {
         "bit_and bit_or bit_xor",
         1,
         1,
-        a -> {
-          Expression ofNoRows = literal(a.function().equals("bit_and") ? -1L : 0L);
+        args -> {
+          Expression ofNoRows = literal(args.function().equals("bit_and") ? -1L : 0L);
           return unsigned(
-              new Coalesce(seq(List.of(spark(a.function(), bits(a.get(0))), ofNoRows))));
+              new Coalesce(seq(List.of(spark(args.function(), bits(args.get(0))), ofNoRows))));
         });
   }
 
@@ -319,27 +314,28 @@ final class MySqlArithmetic {
     table.define("abs", MySqlArithmetic::abs);
     table.define("sign", value -> cast(new Signum(real(value)), INT));
     table.convertArguments("sin cos tan degrees radians ln log2 log10", 1, Conversions::real);
-    table.define("sqrt asin acos", 1, 1, a -> nullIfNaN(spark(a.function(), real(a.get(0)))));
-    table.define("exp cot", 1, 1, a -> finite(spark(a.function(), real(a.get(0)))));
-    table.define("pow power", 2, 2, a -> finite(new Pow(real(a.get(0)), real(a.get(1)))));
+    table.define(
+        "sqrt asin acos", 1, 1, args -> nullIfNaN(spark(args.function(), real(args.get(0)))));
+    table.define("exp cot", 1, 1, args -> finite(spark(args.function(), real(args.get(0)))));
+    table.define("pow power", (base, exponent) -> finite(new Pow(real(base), real(exponent))));
     table.define(
         "atan atan2",
         1,
         2,
-        a -> spark(a.size() == 1 ? "atan" : "atan2", a.from(0, Conversions::real)));
+        args -> spark(args.size() == 1 ? "atan" : "atan2", args.from(0, Conversions::real)));
     table.define(
         "log",
         1,
         2,
-        a ->
-            a.size() == 1
-                ? new Log(real(a.get(0)))
-                : invoke(MySqlNumbers.class, "log", DOUBLE, real(a.get(0)), real(a.get(1))));
+        args ->
+            args.size() == 1
+                ? new Log(real(args.get(0)))
+                : invoke(MySqlNumbers.class, "log", DOUBLE, real(args.get(0)), real(args.get(1))));
     table.define("ceil ceiling", value -> toInteger("ceil", number(value)));
     table.define("floor", value -> toInteger("floor", number(value)));
-    table.define("round", 1, 2, a -> round(a.get(0), a.get(1, 0), RoundingMode.HALF_UP));
-    table.define("truncate", 2, 2, a -> round(a.get(0), a.get(1), RoundingMode.DOWN));
-    table.define("rand", 0, 1, a -> a.size() == 0 ? new Rand() : seededRandom(a.get(0)));
+    table.define("round", 1, 2, args -> round(args.get(0), args.get(1, 0), RoundingMode.HALF_UP));
+    table.define("truncate", (value, digits) -> round(value, digits, RoundingMode.DOWN));
+    table.define("rand", 0, 1, args -> args.size() == 0 ? new Rand() : seededRandom(args.get(0)));
   }
 
   /** A constant seed starts a sequence. Any other seed applies to one row. */

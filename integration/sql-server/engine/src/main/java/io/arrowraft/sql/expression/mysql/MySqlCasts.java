@@ -1,5 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.bytes;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
 import static io.arrowraft.sql.expression.mysql.Conversions.date;
@@ -10,15 +13,12 @@ import static io.arrowraft.sql.expression.mysql.Conversions.jsonDocument;
 import static io.arrowraft.sql.expression.mysql.Conversions.real;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
 import static io.arrowraft.sql.expression.mysql.Conversions.time;
-import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
-import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isNested;
-import static io.arrowraft.sql.expression.mysql.Terms.isSparkInterval;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
+import static io.arrowraft.sql.expression.mysql.EvaluationModes.sessionZone;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BINARY;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.INT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNested;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isSparkInterval;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.runtime.MySqlDates;

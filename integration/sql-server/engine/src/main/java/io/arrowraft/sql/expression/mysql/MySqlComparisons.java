@@ -2,67 +2,58 @@ package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.coerced;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
 import static io.arrowraft.sql.expression.mysql.Conversions.datetime;
 import static io.arrowraft.sql.expression.mysql.Conversions.jsonValue;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
 import static io.arrowraft.sql.expression.mysql.Conversions.truth;
-import static io.arrowraft.sql.expression.mysql.Conversions.unify;
-import static io.arrowraft.sql.expression.mysql.FunctionTable.ANY;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.DATE;
-import static io.arrowraft.sql.expression.mysql.Terms.DATETIME;
-import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.coerced;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
-import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
-import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
-import static io.arrowraft.sql.expression.mysql.Terms.isDate;
-import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isDecimal;
-import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
-import static io.arrowraft.sql.expression.mysql.Terms.isInterval;
-import static io.arrowraft.sql.expression.mysql.Terms.isJson;
-import static io.arrowraft.sql.expression.mysql.Terms.isNested;
-import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
-import static io.arrowraft.sql.expression.mysql.Terms.isString;
-import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isUntyped;
-import static io.arrowraft.sql.expression.mysql.Terms.lenient;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DATE;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DATETIME;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.INT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBinary;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBoolean;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDate;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDecimal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInterval;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isJson;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNested;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isUntyped;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
-import io.arrowraft.sql.expression.mysql.FunctionTable.CallArguments;
 import io.arrowraft.sql.expression.runtime.ComparedTimes;
 import io.arrowraft.sql.expression.runtime.MySqlConversions;
 import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.expression.runtime.MySqlJson;
 import io.arrowraft.sql.parser.tree.query.ComparisonOperator;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.CaseWhen;
-import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
 import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GreaterThan;
 import org.apache.spark.sql.catalyst.expressions.GreaterThanOrEqual;
-import org.apache.spark.sql.catalyst.expressions.If;
 import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.IsNull;
 import org.apache.spark.sql.catalyst.expressions.LessThan;
@@ -72,10 +63,10 @@ import org.apache.spark.sql.catalyst.expressions.Not;
 import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DecimalType;
-import scala.Option;
-import scala.Tuple2;
 
-/** Comparisons, and the conditional functions that are built on them. */
+/**
+ * The comparison operators, {@code BETWEEN} and {@code IN}, with the conversions of their operands.
+ */
 final class MySqlComparisons {
   /** A comparison that Catalyst has. {@code <>} is the negation of {@link #EQUAL}. */
   enum Operator {
@@ -140,25 +131,6 @@ final class MySqlComparisons {
 
   private MySqlComparisons() {}
 
-  static void define(FunctionTable table) {
-    table.keepUnderSparkName("between");
-    table.define("if", 3, 3, a -> ifElse(truth(a.get(0)), a.from(1, value -> value)));
-    table.define("coalesce", 1, ANY, a -> coalesce(a.all()));
-    table.define("ifnull", 2, 2, a -> coalesce(a.all()));
-    table.define(
-        "nullif",
-        2,
-        2,
-        a ->
-            ifElse(
-                compareYears(Operator.EQUAL, a.get(0), a.get(1)),
-                List.of(nullOf(a.get(0).dataType()), a.get(0))));
-    table.define("lag lead", 1, 3, MySqlComparisons::shifted);
-    table.define("greatest least", 2, ANY, MySqlComparisons::extreme);
-    table.define("interval", 2, ANY, a -> interval(a.get(0), a.from(1, value -> value)));
-    table.define("field", 2, ANY, a -> field(a.get(0), a.from(1, value -> value)));
-  }
-
   static Expression apply(ComparisonOperator operator, Expression left, Expression right) {
     return switch (operator) {
       case EQUAL -> compareOperands(Operator.EQUAL, left, right);
@@ -171,18 +143,6 @@ final class MySqlComparisons {
     };
   }
 
-  static Expression matchesCase(Expression operand, Expression candidate) {
-    return equal(caseOperand(operand, candidate), caseOperand(candidate, operand));
-  }
-
-  /** Unlike {@code =}, the short form of {@code CASE} converts JSON to a number or to its text. */
-  private static Expression caseOperand(Expression value, Expression other) {
-    if (!isJson(value)) {
-      return value;
-    }
-    return isNumber(other) || isBoolean(other) ? number(value) : text(value);
-  }
-
   /** Compares the operands of a written operator, unlike those of {@code IN} or {@code BETWEEN}. */
   private static Expression compareOperands(Operator operator, Expression left, Expression right) {
     return compareYears(
@@ -191,11 +151,11 @@ final class MySqlComparisons {
         TemporalComparisons.operand(right, left));
   }
 
-  private static Expression equal(Expression left, Expression right) {
+  static Expression equal(Expression left, Expression right) {
     return compare(Operator.EQUAL, left, right);
   }
 
-  private static Expression compare(Operator operator, Expression left, Expression right) {
+  static Expression compare(Operator operator, Expression left, Expression right) {
     return comparePrecise(operator, Decimals.precise(left), Decimals.precise(right));
   }
 
@@ -203,7 +163,7 @@ final class MySqlComparisons {
    * Like {@link #compare}, but a constant from 1 to 99 is a year if the other operand is a YEAR,
    * and {@link TimeStringComparisons} applies.
    */
-  private static Expression compareYears(Operator operator, Expression left, Expression right) {
+  static Expression compareYears(Operator operator, Expression left, Expression right) {
     return compare(
         operator,
         TimeStringComparisons.operand(asYear(left, right), right),
@@ -219,9 +179,10 @@ final class MySqlComparisons {
         invoke(MySqlDates.class, "fullYear", INT, cast(Conversions.integer(value), INT));
     Expression isShort = between(number(value), literal(1), literal(99));
     if (isString(value)) {
-      isShort = new Or(isShort, invoke(ComparedTimes.class, "isShortZero", Terms.BOOLEAN, value));
+      isShort =
+          new Or(isShort, invoke(ComparedTimes.class, "isShortZero", OperandTypes.BOOLEAN, value));
     }
-    return ifElse(isShort, List.of(year, value));
+    return MySqlConditionals.ifElse(isShort, year, value);
   }
 
   private static Expression comparePrecise(Operator operator, Expression left, Expression right) {
@@ -234,7 +195,7 @@ final class MySqlComparisons {
     } else if (Decimals.exceedsType(left) || Decimals.exceedsType(right)) {
       return operator.of(number(left), number(right));
     } else if (isConstant(left)
-        && (!isConstant(right) || (isString(left) && Terms.isTime(right)))) {
+        && (!isConstant(right) || (isString(left) && OperandTypes.isTime(right)))) {
       return compare(operator.mirrored(), right, left);
     }
     Expression direct = isConstant(right) ? compareWithConstant(operator, left, right) : null;
@@ -257,21 +218,23 @@ final class MySqlComparisons {
   }
 
   private static UnaryOperator<Expression> commonConversion(List<Expression> operands) {
-    if (operands.stream().anyMatch(Terms::isNumber)
-        && operands.stream().noneMatch(Terms::isSparkInterval)) {
+    if (operands.stream().anyMatch(OperandTypes::isNumber)
+        && operands.stream().noneMatch(OperandTypes::isSparkInterval)) {
       return Conversions::number;
-    } else if (operands.stream().anyMatch(Terms::isDateOrTimestamp)) {
+    } else if (operands.stream().anyMatch(OperandTypes::isDateOrTimestamp)) {
       return TemporalComparisons::datetime;
-    } else if (operands.stream().anyMatch(Terms::isTime)
-        && operands.stream().anyMatch(Terms::isString)) {
+    } else if (operands.stream().anyMatch(OperandTypes::isTime)
+        && operands.stream().anyMatch(OperandTypes::isString)) {
       return Conversions::text;
-    } else if (operands.stream().anyMatch(Terms::isTime)
-        && operands.stream().anyMatch(Terms::isBoolean)) {
+    } else if (operands.stream().anyMatch(OperandTypes::isTime)
+        && operands.stream().anyMatch(OperandTypes::isBoolean)) {
       return Conversions::number;
-    } else if (operands.stream().anyMatch(Terms::isInterval)) {
+    } else if (operands.stream().anyMatch(OperandTypes::isInterval)) {
       return Conversions::time;
     }
-    return operands.stream().anyMatch(Terms::isBoolean) ? Conversions::number : Conversions::bytes;
+    return operands.stream().anyMatch(OperandTypes::isBoolean)
+        ? Conversions::number
+        : Conversions::bytes;
   }
 
   /** Returns a comparison that leaves {@code column} unconverted, or null if there is none. */
@@ -283,7 +246,7 @@ final class MySqlComparisons {
       Expression number = number(constant);
       Expression valid = new Or(equal(number, literal(0)), equal(number, literal(1)));
       return equalIf(valid, column, truth(number));
-    } else if (Terms.isTime(column)
+    } else if (OperandTypes.isTime(column)
         && column.deterministic()
         && (isString(constant) || isInteger(constant))) {
       return TemporalComparisons.timeWithConstant(operator, column, constant);
@@ -343,7 +306,7 @@ final class MySqlComparisons {
     } else if (isTimestamp(column)) {
       return comparedDatetime(constant, column.dataType());
     } else if (isInteger(column) && isString(constant) && !isConstant(column)) {
-      return lenient(
+      return invokeWithSeverity(
           MySqlConversions.class,
           "comparedInteger",
           BIGINT,
@@ -354,7 +317,7 @@ final class MySqlComparisons {
         && !isConstant(column)) {
       DecimalType wider =
           new DecimalType(Math.min(Decimals.PRECISION_MAX, type.precision() + 1), type.scale());
-      return lenient(
+      return invokeWithSeverity(
           MySqlConversions.class,
           "comparedDecimal",
           wider,
@@ -430,7 +393,7 @@ final class MySqlComparisons {
           ? compareOperands(Operator.EQUAL, value, given.get(0))
           : TimeStringComparisons.in(value, given);
     }
-    boolean hasShortYears = given.size() == 1 || given.stream().allMatch(Terms::isString);
+    boolean hasShortYears = given.size() == 1 || given.stream().allMatch(OperandTypes::isString);
     List<Expression> candidates =
         hasShortYears ? given.stream().map(each -> asYear(each, value)).toList() : given;
     boolean row = value instanceof CreateNamedStruct;
@@ -451,7 +414,8 @@ final class MySqlComparisons {
               Stream.concat(Stream.of(value), converted.stream()).toList())) {
         Expression found = CharComparisons.pad(coerced(new In(value, seq(converted))));
         // The smallest BIGINT also stands for each string that equals no integer.
-        return mayHoldLimit(Operator.EQUAL, value) && candidates.stream().anyMatch(Terms::isString)
+        return mayHoldLimit(Operator.EQUAL, value)
+                && candidates.stream().anyMatch(OperandTypes::isString)
             ? new And(
                 found,
                 new Or(
@@ -466,7 +430,7 @@ final class MySqlComparisons {
   private static Expression convertCandidate(Expression value, Expression candidate) {
     if (isJson(candidate) || TemporalComparisons.comparesAsNumber(value, candidate)) {
       return null;
-    } else if (Terms.isTime(value) && isString(candidate)) {
+    } else if (OperandTypes.isTime(value) && isString(candidate)) {
       return TemporalComparisons.comparedTime(Operator.EQUAL, value, candidate);
     }
     return isDate(value) && isString(candidate) && !isConstant(value)
@@ -481,95 +445,5 @@ final class MySqlComparisons {
         ? conditions.get(0)
         : new Or(
             anyOf(conditions.subList(0, half)), anyOf(conditions.subList(half, conditions.size())));
-  }
-
-  /** Builds an expression that returns one of its branches, which it receives in a common type. */
-  private static Expression choice(
-      List<Expression> branches, Function<List<Expression>, Expression> constructor) {
-    return DecimalComparisons.isWideChoice(branches)
-        ? WideDecimals.of(
-            constructor.apply(branches.stream().map(WideDecimals::digits).toList()), branches)
-        : Decimals.shown(coerced(constructor.apply(unify(branches))), branches);
-  }
-
-  private static Expression ifElse(Expression condition, List<Expression> branches) {
-    return choice(branches, values -> new If(condition, values.get(0), values.get(1)));
-  }
-
-  private static Expression coalesce(List<Expression> branches) {
-    return choice(branches, values -> new Coalesce(seq(values)));
-  }
-
-  static Expression caseWhen(List<CaseBranch> branches, Expression otherwise) {
-    return choice(
-        CaseBranch.results(branches, otherwise),
-        unified -> {
-          Iterator<Expression> results = unified.iterator();
-          List<Tuple2<Expression, Expression>> pairs = new ArrayList<>();
-          for (CaseBranch branch : branches) {
-            pairs.add(new Tuple2<>(truth(branch.condition()), results.next()));
-          }
-          return new CaseWhen(seq(pairs), Option.apply(results.next()));
-        });
-  }
-
-  /** Spark would convert the default value to the type of the first argument. */
-  private static Expression shifted(CallArguments call) {
-    if (call.size() < 3) {
-      return spark(call.function(), call.all());
-    }
-    List<Expression> values = MySqlFunctions.unify(List.of(call.get(0), call.get(2)));
-    return spark(call.function(), values.get(0), call.get(1), values.get(1));
-  }
-
-  /** Spark's {@code greatest} and {@code least} skip NULL; MySQL's return it. */
-  private static Expression extreme(CallArguments call) {
-    if (DecimalComparisons.isWideChoice(call.all())) {
-      return choice(
-          call.all(),
-          values ->
-              values.stream()
-                  .reduce((left, right) -> WideDecimals.call(call.function(), left, right))
-                  .orElseThrow());
-    }
-    List<Expression> typed = call.all().stream().filter(value -> !isUntyped(value)).toList();
-    boolean datesAsText =
-        typed.stream().anyMatch(Terms::isDateOrTimestamp)
-            && typed.stream().anyMatch(Terms::isString);
-    Expression result =
-        datesAsText
-            ? text(
-                spark(
-                    call.function(),
-                    call.from(
-                        0,
-                        typed.stream().anyMatch(Terms::isTimestamp)
-                            ? Conversions::datetime
-                            : Conversions::date)))
-            : coerced(spark(call.function(), unify(call.all())));
-    List<Expression> nulls =
-        call.all().stream().filter(Expression::nullable).<Expression>map(IsNull::new).toList();
-    return Decimals.shown(
-        nulls.isEmpty() ? result : coerced(new If(anyOf(nulls), literal(null), result)), typed);
-  }
-
-  /** Returns the number of bounds before the first that exceeds a value, or -1 for NULL. */
-  private static Expression interval(Expression value, List<Expression> bounds) {
-    List<CaseBranch> branches = new ArrayList<>();
-    branches.add(new CaseBranch(new IsNull(value), literal(-1)));
-    for (int i = 0; i < bounds.size(); i++) {
-      Expression isBelow = compare(Operator.LESS, number(value), number(bounds.get(i)));
-      branches.add(new CaseBranch(isBelow, literal(i)));
-    }
-    return caseWhen(branches, literal(bounds.size()));
-  }
-
-  /** Returns the position of a value among candidates: {@code FIELD('b', 'a', 'b')} is 2. */
-  private static Expression field(Expression value, List<Expression> candidates) {
-    List<CaseBranch> branches = new ArrayList<>();
-    for (Expression candidate : candidates) {
-      branches.add(new CaseBranch(equal(value, candidate), literal(branches.size() + 1)));
-    }
-    return caseWhen(branches, literal(0));
   }
 }

@@ -1,6 +1,11 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
 import static io.arrowraft.sql.expression.mysql.Conversions.date;
 import static io.arrowraft.sql.expression.mysql.Conversions.datetime;
@@ -12,27 +17,20 @@ import static io.arrowraft.sql.expression.mysql.Conversions.text;
 import static io.arrowraft.sql.expression.mysql.Conversions.time;
 import static io.arrowraft.sql.expression.mysql.DeclaredColumns.ifZero;
 import static io.arrowraft.sql.expression.mysql.DeclaredColumns.nonZero;
+import static io.arrowraft.sql.expression.mysql.EvaluationModes.sessionZone;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.DATE;
-import static io.arrowraft.sql.expression.mysql.Terms.DATETIME;
-import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.INVALID_VALUE;
-import static io.arrowraft.sql.expression.mysql.Terms.STRING;
-import static io.arrowraft.sql.expression.mysql.Terms.TIME;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isDate;
-import static io.arrowraft.sql.expression.mysql.Terms.isDateOrTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isInterval;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.isTimestamp;
-import static io.arrowraft.sql.expression.mysql.Terms.isUntyped;
-import static io.arrowraft.sql.expression.mysql.Terms.lenient;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
-import static io.arrowraft.sql.expression.mysql.Terms.sessionZone;
-import static io.arrowraft.sql.expression.mysql.Terms.severity;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DATE;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DATETIME;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.INT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.TIME;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDate;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isDateOrTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInterval;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isUntyped;
 
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.limit.ExpressionLimits;
@@ -97,22 +95,22 @@ final class MySqlDateFunctions {
 
   private static void defineClock(FunctionTable table) {
     table.define(
-        "now current_timestamp localtime localtimestamp", 0, 1, a -> clock(sessionZone(), a));
+        "now current_timestamp localtime localtimestamp", 0, 1, args -> clock(sessionZone(), args));
     table.define(
         "sysdate",
         0,
         1,
-        a -> {
+        args -> {
           Expression now =
               invoke(MySqlDates.class, "systemTime", DataTypes.TimestampType, false, List.of());
-          return call("truncateFraction", DATETIME, cast(now, DATETIME), integer(a.get(0, 0)));
+          return call("truncateFraction", DATETIME, cast(now, DATETIME), integer(args.get(0, 0)));
         });
-    table.define("utc_timestamp", 0, 1, a -> clock("UTC", a));
-    table.define("utc_date", 0, 0, a -> date(clock("UTC", a)));
-    table.define("curtime current_time", 0, 1, a -> time(clock(sessionZone(), a)));
+    table.define("utc_timestamp", 0, 1, args -> clock("UTC", args));
+    table.define("utc_date", 0, 0, args -> date(clock("UTC", args)));
+    table.define("curtime current_time", 0, 1, args -> time(clock(sessionZone(), args)));
     table.define(
         "sleep", seconds -> invoke(MySqlSleep.class, "sleep", INT, false, List.of(real(seconds))));
-    table.define("utc_time", 0, 1, a -> time(clock("UTC", a)));
+    table.define("utc_time", 0, 1, args -> time(clock("UTC", args)));
   }
 
   /** Returns the start of the statement, with the requested number of fractional digits. */
@@ -129,15 +127,19 @@ final class MySqlDateFunctions {
 
   private static void defineFields(FunctionTable table) {
     table.convertArguments("year", 1, Conversions::date);
-    table.define("quarter month day dayofmonth", 1, 1, a -> dateField(a.function(), a.get(0)));
+    table.define(
+        "quarter month day dayofmonth", 1, 1, args -> dateField(args.function(), args.get(0)));
     table.convertArguments(
         "dayofweek dayofyear weekday weekofyear last_day", 1, value -> nonZero(date(value)));
     table.define(
-        "hour minute second microsecond", 1, 1, a -> timeField(a.upperCaseName(), a.get(0)));
+        "hour minute second microsecond",
+        1,
+        1,
+        args -> timeField(args.upperCaseName(), args.get(0)));
     table.define("dayname", value -> format(datetime(value), literal("%W")));
     table.define("monthname", value -> format(datetime(value), literal("%M")));
-    table.define("week", 1, 2, a -> week("week", a.get(0), a.get(1, 0)));
-    table.define("yearweek", 1, 2, a -> week("yearWeek", a.get(0), a.get(1, 0)));
+    table.define("week", 1, 2, args -> week("week", args.get(0), args.get(1, 0)));
+    table.define("yearweek", 1, 2, args -> week("yearWeek", args.get(0), args.get(1, 0)));
     table.keepUnderSparkName("extract");
   }
 
@@ -186,8 +188,9 @@ final class MySqlDateFunctions {
   }
 
   private static void defineArithmetic(FunctionTable table) {
-    table.define("date_add adddate", 2, 2, a -> shift(a.get(0), intervalOrDays(a.get(1)), false));
-    table.define("date_sub subdate", 2, 2, a -> shift(a.get(0), intervalOrDays(a.get(1)), true));
+    table.define(
+        "date_add adddate", (start, amount) -> shift(start, intervalOrDays(amount), false));
+    table.define("date_sub subdate", (start, amount) -> shift(start, intervalOrDays(amount), true));
     table.convertArguments("datediff", 2, value -> nonZero(date(value)));
   }
 
@@ -236,7 +239,7 @@ final class MySqlDateFunctions {
       return new Add(shiftable(datetime(value), signed), signed);
     }
     // MySQL returns a string here, with a time only if the operands have one.
-    return lenient(
+    return invokeWithSeverity(
         MySqlConversions.class,
         "shiftText",
         STRING,
@@ -252,7 +255,7 @@ final class MySqlDateFunctions {
    * 9999. In strict mode the latter fails when it is stored. Spark SQL can express the result.
    */
   private static Expression shiftable(Expression date, Expression interval) {
-    if (severity(INVALID_VALUE) == Warnings.FAIL
+    if (EvaluationModes.invalidValueSeverity() == Warnings.FAIL
         || !date.deterministic()
         || !interval.deterministic()) {
       return nonZero(date);
@@ -281,45 +284,40 @@ final class MySqlDateFunctions {
         "timestamp",
         1,
         2,
-        a -> a.size() == 1 ? datetime(a.get(0)) : shift(datetime(a.get(0)), time(a.get(1)), false));
-    table.define("date_format", 2, 2, a -> format(datetime(a.get(0)), a.get(1)));
+        args ->
+            args.size() == 1
+                ? datetime(args.get(0))
+                : shift(datetime(args.get(0)), time(args.get(1)), false));
+    table.define("date_format", (value, pattern) -> format(datetime(value), pattern));
     table.define("str_to_date", 2, 2, MySqlDateFunctions::parse);
     table.define("unix_timestamp", 0, 1, MySqlDateFunctions::unixTimestamp);
     table.define(
         "from_unixtime",
         1,
         2,
-        a -> {
-          Expression seconds = decimal(a.get(0), DECIMAL_SECONDS);
+        args -> {
+          Expression seconds = decimal(args.get(0), DECIMAL_SECONDS);
           Expression result = call("fromUnixTime", DATETIME, seconds, literal(sessionZone()));
-          return a.size() == 1 ? result : format(result, a.get(1));
+          return args.size() == 1 ? result : format(result, args.get(1));
         });
     table.define(
         "convert_tz",
-        3,
-        3,
-        a ->
-            call(
-                "convertZone",
-                DATETIME,
-                nonZero(datetime(a.get(0))),
-                text(a.get(1)),
-                text(a.get(2))));
+        (value, fromZone, toZone) ->
+            call("convertZone", DATETIME, nonZero(datetime(value)), text(fromZone), text(toZone)));
     table.define("to_days", value -> call("toDays", BIGINT, nonZero(date(value))));
     table.define(
         "to_seconds", value -> call("secondsSinceYearZero", BIGINT, nonZero(datetime(value))));
     table.define(
-        "period_add", 2, 2, a -> call("periodAdd", BIGINT, integer(a.get(0)), integer(a.get(1))));
+        "period_add",
+        (period, months) -> call("periodAdd", BIGINT, integer(period), integer(months)));
     table.define(
-        "period_diff", 2, 2, a -> call("periodDiff", BIGINT, integer(a.get(0)), integer(a.get(1))));
+        "period_diff", (end, start) -> call("periodDiff", BIGINT, integer(end), integer(start)));
     table.define(
         "get_format",
-        2,
-        2,
-        a -> invoke(MySqlDatePatterns.class, "named", STRING, a.get(0), text(a.get(1))));
+        (type, standard) -> invoke(MySqlDatePatterns.class, "named", STRING, type, text(standard)));
     table.define("from_days", days -> call("fromDays", DATE, integer(days)));
     table.define(
-        "makedate", 2, 2, a -> call("makeDate", DATE, integer(a.get(0)), integer(a.get(1))));
+        "makedate", (year, dayOfYear) -> call("makeDate", DATE, integer(year), integer(dayOfYear)));
   }
 
   private static Expression format(Expression datetime, Expression pattern) {
@@ -360,49 +358,45 @@ final class MySqlDateFunctions {
   }
 
   private static Expression clamped(Expression time) {
-    return lenient(MySqlConversions.class, "clampTime", TIME, cast(time, TIME));
+    return invokeWithSeverity(MySqlConversions.class, "clampTime", TIME, cast(time, TIME));
   }
 
   private static void defineTimes(FunctionTable table) {
     table.define(
         "maketime",
-        3,
-        3,
-        a ->
+        (hour, minute, second) ->
             clamped(
                 call(
                     "makeTime",
                     TIME,
-                    integer(a.get(0)),
-                    integer(a.get(1)),
-                    decimal(a.get(2), DECIMAL_SECONDS))));
+                    integer(hour),
+                    integer(minute),
+                    decimal(second, DECIMAL_SECONDS))));
     table.define("time", Conversions::time);
     table.define("time_to_sec", value -> call("toSeconds", BIGINT, time(value)));
     table.define("sec_to_time", seconds -> clamped(decimal(seconds, DECIMAL_SECONDS)));
     table.define(
         "time_format",
-        2,
-        2,
-        a -> invoke(MySqlDatePatterns.class, "formatTime", STRING, time(a.get(0)), text(a.get(1))));
+        (value, pattern) ->
+            invoke(MySqlDatePatterns.class, "formatTime", STRING, time(value), text(pattern)));
     table.define(
         "timediff",
-        2,
-        2,
-        a -> lenient(MySqlConversions.class, "difference", TIME, text(a.get(0)), text(a.get(1))));
+        (end, start) ->
+            invokeWithSeverity(MySqlConversions.class, "difference", TIME, text(end), text(start)));
     table.define(
         "addtime subtime",
         2,
         2,
-        a -> {
-          boolean subtract = a.function().equals("subtime");
-          Expression time = time(a.get(1));
-          return isDateOrTimestamp(a.get(0)) || isTime(a.get(0))
-              ? shift(a.get(0), time, subtract)
-              : lenient(
+        args -> {
+          boolean subtract = args.function().equals("subtime");
+          Expression time = time(args.get(1));
+          return isDateOrTimestamp(args.get(0)) || isTime(args.get(0))
+              ? shift(args.get(0), time, subtract)
+              : invokeWithSeverity(
                   MySqlConversions.class,
                   "addTime",
                   STRING,
-                  text(a.get(0)),
+                  text(args.get(0)),
                   subtract ? new UnaryMinus(time) : time,
                   literal(sessionZone()));
         });

@@ -4,7 +4,6 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.runtime.MySqlJson;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.table.evaluation.MySqlDecimals;
@@ -29,7 +28,6 @@ import org.apache.spark.sql.catalyst.expressions.TimeZoneAwareExpression;
 import org.apache.spark.sql.catalyst.expressions.Unevaluable;
 import org.apache.spark.sql.catalyst.expressions.WindowFrame;
 import org.apache.spark.sql.catalyst.expressions.WindowFunction;
-import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.Metadata;
 import scala.Option;
@@ -73,22 +71,6 @@ public final class MySqlFunctions {
     return builder.get().apply(seq(arguments));
   }
 
-  /**
-   * Sets the modes of the expressions that are built for the current statement.
-   *
-   * @param strict whether the statement fails where a query would add a warning
-   * @param reportsDivision whether a division by zero is reported at all
-   * @param signedSubtraction whether a difference of unsigned integers is signed
-   */
-  public static void setModes(boolean strict, boolean reportsDivision, boolean signedSubtraction) {
-    SQLConf.get().setConfString(Terms.SIGNED_SUBTRACTION, Boolean.toString(signedSubtraction));
-    int severity = strict ? Warnings.FAIL : Warnings.WARN;
-    SQLConf.get().setConfString(Terms.INVALID_VALUE, Integer.toString(severity));
-    SQLConf.get()
-        .setConfString(
-            Terms.DIVISION_BY_ZERO, Integer.toString(reportsDivision ? severity : Warnings.IGNORE));
-  }
-
   /** Returns whether a value is a BIGINT UNSIGNED, which has the type of a decimal. */
   public static boolean isUnsigned(Expression value) {
     return Decimals.isUnsigned(value);
@@ -116,10 +98,10 @@ public final class MySqlFunctions {
 
   /** Reverses {@link #allDigits}, given its argument or a column that holds that. */
   public static Expression shown(Expression digits, Expression original) {
-    if (!Terms.isDecimal(original)) {
+    if (!OperandTypes.isDecimal(original)) {
       return digits;
     }
-    return Terms.isBinary(digits)
+    return OperandTypes.isBinary(digits)
         ? WideDecimals.withDigits(original, digits)
         : Decimals.shown(digits, List.of(original));
   }
@@ -134,11 +116,11 @@ public final class MySqlFunctions {
 
   /** Returns a quotient with all its digits, and makes arithmetic on doubles fail on overflow. */
   public static Expression forStorage(Expression value) {
-    if (NumericVariables.isRead(value) && !Terms.isDecimal(value)) {
+    if (NumericVariables.isRead(value) && !OperandTypes.isDecimal(value)) {
       // A column reads the variable in its initial type, whichever type the column has.
-      return Terms.copy(value);
+      return CatalystNodes.copy(value);
     }
-    return value instanceof BinaryArithmetic && Terms.isFloating(value)
+    return value instanceof BinaryArithmetic && OperandTypes.isFloating(value)
         ? finite(value)
         : precise(value);
   }
@@ -155,14 +137,16 @@ public final class MySqlFunctions {
 
   /** Returns the value by which another is sorted, such as the number of an ENUM or a SET. */
   public static Expression sortKey(Expression value) {
-    return Terms.isJson(value)
-        ? Terms.invoke(MySqlJson.class, "sortKey", Terms.BINARY, value)
+    return OperandTypes.isJson(value)
+        ? CatalystNodes.invoke(MySqlJson.class, "sortKey", OperandTypes.BINARY, value)
         : DeclaredColumns.numbered(value);
   }
 
   /** Converts a value for a user variable, which holds dates, times and JSON as strings. */
   public static Expression forVariable(Expression value) {
-    return Terms.isDateOrTimestamp(value) || Terms.isTime(value) || Terms.isJson(value)
+    return OperandTypes.isDateOrTimestamp(value)
+            || OperandTypes.isTime(value)
+            || OperandTypes.isJson(value)
         ? Conversions.text(value)
         : value;
   }
@@ -200,8 +184,8 @@ public final class MySqlFunctions {
 
   /** Returns a value that Catalyst can group by, and that is equal exactly if the given one is. */
   public static Expression groupingKey(Expression value) {
-    if (Terms.isJson(value)) {
-      return Terms.invoke(MySqlJson.class, "groupingKey", Terms.STRING, value);
+    if (OperandTypes.isJson(value)) {
+      return CatalystNodes.invoke(MySqlJson.class, "groupingKey", OperandTypes.STRING, value);
     } else if (!OrderUtils.isOrderable(value.dataType())) {
       throw SqlError.UNSUPPORTED.exception(
           "Rows cannot be grouped by a value of type %s.", value.dataType().sql());
@@ -211,14 +195,14 @@ public final class MySqlFunctions {
 
   private static Expression step(Expression node) {
     if (node instanceof TimeZoneAwareExpression zoned && zoned.timeZoneId().isEmpty()) {
-      return (Expression) zoned.withTimeZone(Terms.sessionZone());
+      return (Expression) zoned.withTimeZone(EvaluationModes.sessionZone());
     }
     boolean mayHaveDates =
         node instanceof Add
             || node instanceof Subtract
             || node instanceof Multiply
             || node instanceof Divide;
-    return Terms.coerced(
+    return CatalystNodes.coerced(
         mayHaveDates ? BinaryArithmeticWithDatetimeResolver$.MODULE$.resolve(node) : node);
   }
 

@@ -1,21 +1,21 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.Conversions.jsonDocument;
 import static io.arrowraft.sql.expression.mysql.Conversions.jsonValue;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.ANY;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
-import static io.arrowraft.sql.expression.mysql.Terms.BOOLEAN;
-import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.JSON;
-import static io.arrowraft.sql.expression.mysql.Terms.STRING;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isJson;
-import static io.arrowraft.sql.expression.mysql.Terms.isString;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BOOLEAN;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.INT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.JSON;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isJson;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.FunctionTable.CallArguments;
@@ -38,24 +38,30 @@ final class MySqlJsonFunctions {
 
   static void define(FunctionTable table) {
     defineReaders(table);
-    table.define("json_array", 0, ANY, a -> call("array", JSON, values(a.all())));
+    table.define("json_array", 0, ANY, args -> call("array", JSON, values(args.all())));
     table.define(
-        "json_object", 0, ANY, a -> call("object", JSON, names(a, 0), values(everyOther(a, 1))));
+        "json_object",
+        0,
+        ANY,
+        args -> call("object", JSON, names(args, 0), values(everyOther(args, 1))));
     table.define(
         "json_set json_insert json_replace",
         3,
         ANY,
-        a ->
+        args ->
             call(
                 "set",
                 JSON,
-                jsonDocument(a.get(0)),
-                names(a, 1),
-                values(everyOther(a, 2)),
-                literal(!a.function().equals("json_replace")),
-                literal(!a.function().equals("json_insert"))));
+                jsonDocument(args.get(0)),
+                names(args, 1),
+                values(everyOther(args, 2)),
+                literal(!args.function().equals("json_replace")),
+                literal(!args.function().equals("json_insert"))));
     table.define(
-        "json_remove", 2, ANY, a -> call("remove", JSON, jsonDocument(a.get(0)), paths(a, 1)));
+        "json_remove",
+        2,
+        ANY,
+        args -> call("remove", JSON, jsonDocument(args.get(0)), paths(args, 1)));
     table.define("json_quote", value -> call("text", STRING, jsonValue(text(value))));
     // The aggregates collect one small array or object for each row, and then merge them.
     table.define("json_arrayagg", value -> collect(call("array", JSON, values(List.of(value)))));
@@ -63,36 +69,39 @@ final class MySqlJsonFunctions {
         "json_objectagg",
         2,
         2,
-        a -> collect(call("object", JSON, names(a, 0), values(everyOther(a, 1)))));
+        args -> collect(call("object", JSON, names(args, 0), values(everyOther(args, 1)))));
     table.define(
         "json_array_append json_array_insert",
         3,
         ANY,
-        a ->
+        args ->
             invoke(
                 MySqlJsonDocuments.class,
                 "addElements",
                 JSON,
-                jsonDocument(a.get(0)),
-                names(a, 1),
-                values(everyOther(a, 2)),
-                literal(a.function().equals("json_array_append"))));
+                jsonDocument(args.get(0)),
+                names(args, 1),
+                values(everyOther(args, 2)),
+                literal(args.function().equals("json_array_append"))));
     table.define(
         "json_merge json_merge_preserve json_merge_patch",
         2,
         ANY,
-        a ->
+        args ->
             invoke(
                 MySqlJsonDocuments.class,
                 "combine",
                 JSON,
-                array(a.from(0, Conversions::jsonDocument), JSON),
-                literal(a.function().equals("json_merge_patch"))));
+                array(args.from(0, Conversions::jsonDocument), JSON),
+                literal(args.function().equals("json_merge_patch"))));
   }
 
   private static void defineReaders(FunctionTable table) {
     table.define(
-        "json_extract", 2, ANY, a -> call("extract", JSON, jsonDocument(a.get(0)), paths(a, 1)));
+        "json_extract",
+        2,
+        ANY,
+        args -> call("extract", JSON, jsonDocument(args.get(0)), paths(args, 1)));
     table.define(
         "json_unquote",
         value ->
@@ -100,14 +109,26 @@ final class MySqlJsonFunctions {
                 ? call("unquote", STRING, value)
                 : call("unquoteText", STRING, text(value)));
     table.define(
-        "json_contains", 2, 3, a -> call("contains", BOOLEAN, at(a, 2), jsonDocument(a.get(1))));
+        "json_contains",
+        2,
+        3,
+        args -> call("contains", BOOLEAN, at(args, 2), jsonDocument(args.get(1))));
     table.define(
         "json_contains_path",
         3,
         ANY,
-        a -> call("containsPath", BOOLEAN, jsonDocument(a.get(0)), text(a.get(1)), paths(a, 2)));
+        args ->
+            call(
+                "containsPath",
+                BOOLEAN,
+                jsonDocument(args.get(0)),
+                text(args.get(1)),
+                paths(args, 2)));
     table.define(
-        "json_value", 2, 2, a -> invoke(MySqlJsonDocuments.class, "valueText", STRING, at(a, 1)));
+        "json_value",
+        2,
+        2,
+        args -> invoke(MySqlJsonDocuments.class, "valueText", STRING, at(args, 1)));
     table.define(
         "json_depth", value -> invoke(MySqlJsonDocuments.class, "depth", INT, jsonDocument(value)));
     table.define(
@@ -115,19 +136,17 @@ final class MySqlJsonFunctions {
         value -> invoke(MySqlJsonDocuments.class, "pretty", STRING, jsonDocument(value)));
     table.define(
         "json_overlaps",
-        2,
-        2,
-        a ->
+        (left, right) ->
             invoke(
                 MySqlJsonDocuments.class,
                 "overlaps",
                 BOOLEAN,
-                jsonDocument(a.get(0)),
-                jsonDocument(a.get(1))));
+                jsonDocument(left),
+                jsonDocument(right)));
     table.define("json_search", 3, ANY, MySqlJsonFunctions::search);
     table.define("json_type", value -> call("type", STRING, jsonDocument(value)));
-    table.define("json_length", 1, 2, a -> call("length", INT, at(a, 1)));
-    table.define("json_keys", 1, 2, a -> call("keys", JSON, at(a, 1)));
+    table.define("json_length", 1, 2, args -> call("length", INT, at(args, 1)));
+    table.define("json_keys", 1, 2, args -> call("keys", JSON, at(args, 1)));
     table.define(
         "json_valid",
         value ->
@@ -154,7 +173,7 @@ final class MySqlJsonFunctions {
   }
 
   private static Expression collect(Expression value) {
-    Expression part = invoke(JsonAggregates.class, "part", Terms.BINARY, value);
+    Expression part = invoke(JsonAggregates.class, "part", OperandTypes.BINARY, value);
     return invoke(JsonAggregates.class, "merge", JSON, new ListAgg(part, literal(new byte[0])));
   }
 

@@ -1,6 +1,10 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.bytes;
 import static io.arrowraft.sql.expression.mysql.Conversions.integer;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
@@ -9,22 +13,18 @@ import static io.arrowraft.sql.expression.mysql.Conversions.textOrBytes;
 import static io.arrowraft.sql.expression.mysql.Conversions.truth;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.ANY;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
-import static io.arrowraft.sql.expression.mysql.Terms.BOOLEAN;
-import static io.arrowraft.sql.expression.mysql.Terms.INT;
-import static io.arrowraft.sql.expression.mysql.Terms.STRING;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isBinary;
-import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
-import static io.arrowraft.sql.expression.mysql.Terms.isFloating;
-import static io.arrowraft.sql.expression.mysql.Terms.isJson;
-import static io.arrowraft.sql.expression.mysql.Terms.isNested;
-import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
-import static io.arrowraft.sql.expression.mysql.Terms.isString;
-import static io.arrowraft.sql.expression.mysql.Terms.lenient;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BINARY;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BOOLEAN;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.INT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBinary;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBoolean;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isFloating;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isJson;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNested;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
 
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.sql.catalog.type.DeclaredType;
@@ -73,20 +73,29 @@ final class MySqlStringFunctions {
     table.define(
         "lower lcase",
         value -> isBinary(value) ? value : CollationCalls.inCase(text(value), false));
-    table.defineOnStrings("ltrim rtrim trim", 1, 1, 0, a -> spark(a.function(), a.string(0)));
     table.defineOnStrings(
-        "reverse", 1, 1, 0, a -> new Reverse(isNested(a.get(0)) ? a.get(0) : a.string(0)));
+        "ltrim rtrim trim", 1, 1, 0, args -> spark(args.function(), args.string(0)));
     table.defineOnStrings(
-        "replace", 3, 3, 0, a -> spark("replace", a.string(0), a.string(1), a.string(2)));
+        "reverse",
+        1,
+        1,
+        0,
+        args -> new Reverse(isNested(args.get(0)) ? args.get(0) : args.string(0)));
+    table.defineOnStrings(
+        "replace",
+        3,
+        3,
+        0,
+        args -> spark("replace", args.string(0), args.string(1), args.string(2)));
     table.define(
         "strcmp",
         2,
         2,
-        a ->
-            a.all().stream().anyMatch(Terms::isBinary)
-                ? call("compare", INT, bytes(a.get(0)), bytes(a.get(1)))
-                : call("compareText", INT, text(a.get(0)), text(a.get(1))));
-    table.define("soundex", 1, 1, a -> call("soundex", STRING, a.characters(0)));
+        args ->
+            args.all().stream().anyMatch(OperandTypes::isBinary)
+                ? call("compare", INT, bytes(args.get(0)), bytes(args.get(1)))
+                : call("compareText", INT, text(args.get(0)), text(args.get(1))));
+    table.define("soundex", 1, 1, args -> call("soundex", STRING, args.characters(0)));
     table.define(
         "charset", value -> literal(isString(value) || isJson(value) ? "utf8mb4" : "binary"));
     table.define(
@@ -107,53 +116,53 @@ final class MySqlStringFunctions {
   }
 
   private static void defineConcatenation(FunctionTable table) {
-    table.define("concat", 1, ANY, a -> concat(a.all()));
+    table.define("concat", 1, ANY, args -> concat(args.all()));
 
     table.define(
         "concat_ws",
         2,
         ANY,
-        a -> new ConcatWs(seq(a.from(0, value -> isNested(value) ? value : text(value)))));
+        args -> new ConcatWs(seq(args.from(0, value -> isNested(value) ? value : text(value)))));
     table.define("elt", 2, ANY, MySqlStringFunctions::elt);
     table.defineOnStrings(
-        "repeat", 2, 2, 0, a -> call("repeat", STRING, a.string(0), integer(a.get(1))));
+        "repeat", 2, 2, 0, args -> call("repeat", STRING, args.string(0), integer(args.get(1))));
     table.define("space", count -> call("repeat", STRING, literal(" "), integer(count)));
     table.defineOnStrings(
         "lpad rpad",
         3,
         3,
         0,
-        a ->
+        args ->
             call(
                 "pad",
                 STRING,
-                a.string(0),
-                integer(a.get(1)),
-                a.string(2),
-                literal(a.function().equals("lpad"))));
+                args.string(0),
+                integer(args.get(1)),
+                args.string(2),
+                literal(args.function().equals("lpad"))));
     table.define(
         "export_set",
         3,
         5,
-        a ->
+        args ->
             call(
                 "exportSet",
                 STRING,
-                MySqlArithmetic.bits(a.get(0)),
-                text(a.get(1)),
-                text(a.get(2)),
-                text(a.get(3, ",")),
-                integer(a.get(4, Long.SIZE))));
+                MySqlArithmetic.bits(args.get(0)),
+                text(args.get(1)),
+                text(args.get(2)),
+                text(args.get(3, ",")),
+                integer(args.get(4, Long.SIZE))));
     table.define(
         "make_set",
         2,
         ANY,
-        a ->
+        args ->
             call(
                 "makeSet",
                 STRING,
-                MySqlArithmetic.bits(a.get(0)),
-                spark("array", a.from(1, Conversions::text))));
+                MySqlArithmetic.bits(args.get(0)),
+                spark("array", args.from(1, Conversions::text))));
   }
 
   /**
@@ -171,17 +180,17 @@ final class MySqlStringFunctions {
   }
 
   static Expression concat(List<Expression> parts) {
-    if (parts.stream().anyMatch(Terms::isNested)) {
+    if (parts.stream().anyMatch(OperandTypes::isNested)) {
       return new Concat(seq(parts));
     }
-    boolean binary = parts.stream().anyMatch(Terms::isBinary);
+    boolean binary = parts.stream().anyMatch(OperandTypes::isBinary);
     List<Expression> strings =
         parts.stream().map(part -> binary ? bytes(part) : text(part)).toList();
     return strings.size() == 1 ? strings.get(0) : new Concat(seq(strings));
   }
 
   private static Expression elt(CallArguments call) {
-    boolean binary = call.all().stream().skip(1).anyMatch(Terms::isBinary);
+    boolean binary = call.all().stream().skip(1).anyMatch(OperandTypes::isBinary);
     Expression values =
         spark("array", call.from(1, binary ? Conversions::bytes : Conversions::text));
     Expression index = new Subtract(call("toInt", INT, integer(call.get(0))), literal(1));
@@ -191,30 +200,39 @@ final class MySqlStringFunctions {
   private static void definePositions(FunctionTable table) {
     table.define("substring substr mid", 2, 3, MySqlStringFunctions::substring);
     table.define(
-        "left", 2, 2, a -> new Substring(textOrBytes(a.get(0)), literal(1), position(a.get(1))));
-    table.defineOnStrings("right", 2, 2, 0, a -> spark("right", a.string(0), position(a.get(1))));
+        "left",
+        (string, length) -> new Substring(textOrBytes(string), literal(1), position(length)));
+    table.defineOnStrings(
+        "right", 2, 2, 0, args -> spark("right", args.string(0), position(args.get(1))));
     table.defineOnStrings(
         "substring_index",
         3,
         3,
         0,
-        a -> call("substringIndex", STRING, a.string(0), a.string(1), integer(a.get(2))));
+        args ->
+            call("substringIndex", STRING, args.string(0), args.string(1), integer(args.get(2))));
     table.defineOnStrings(
         "locate position",
         2,
         3,
         1,
-        a -> call("locate", INT, a.string(0), a.string(1), integer(a.get(2, 1))));
+        args -> call("locate", INT, args.string(0), args.string(1), integer(args.get(2, 1))));
     table.defineOnStrings(
-        "instr", 2, 2, 0, a -> call("locate", INT, a.string(1), a.string(0), literal(1L)));
-    table.define("find_in_set", 2, 2, a -> findInSet(operand(a.get(0), false), a.get(1)));
+        "instr", 2, 2, 0, args -> call("locate", INT, args.string(1), args.string(0), literal(1L)));
+    table.define("find_in_set", (sought, set) -> findInSet(operand(sought, false), set));
     table.defineOnStrings(
         "insert",
         4,
         4,
         0,
-        a ->
-            call("insert", STRING, a.string(0), integer(a.get(1)), integer(a.get(2)), a.string(3)));
+        args ->
+            call(
+                "insert",
+                STRING,
+                args.string(0),
+                integer(args.get(1)),
+                integer(args.get(2)),
+                args.string(3)));
   }
 
   /** For a constant and a SET column, MySQL returns the position in the type. */
@@ -222,7 +240,7 @@ final class MySqlStringFunctions {
     Expression list = operand(set, false);
     Expression found = call("findInSet", INT, sought, list);
     DeclaredType type = DeclaredType.of(set).filter(each -> each.name().equals("set")).orElse(null);
-    if (type == null || !Terms.isConstant(sought)) {
+    if (type == null || !OperandTypes.isConstant(sought)) {
       return found;
     }
     // The empty substring gives the members the collation of the column.
@@ -262,7 +280,7 @@ final class MySqlStringFunctions {
         "char",
         1,
         ANY,
-        a -> call("fromCodes", BINARY, spark("array", a.from(0, Conversions::integer))));
+        args -> call("fromCodes", BINARY, spark("array", args.from(0, Conversions::integer))));
     table.define(
         "hex",
         value -> new Hex(isNumber(value) || isBoolean(value) ? bitsOf(value) : bytes(value)));
@@ -270,59 +288,57 @@ final class MySqlStringFunctions {
         "aes_encrypt aes_decrypt",
         2,
         2,
-        a ->
+        args ->
             invoke(
                 MySqlEncodings.class,
                 "aes",
                 BINARY,
-                bytes(a.get(0)),
-                bytes(a.get(1)),
-                literal(a.function().equals("aes_encrypt"))));
+                bytes(args.get(0)),
+                bytes(args.get(1)),
+                literal(args.function().equals("aes_encrypt"))));
     table.define("unhex", value -> spark("unhex", text(value)));
     table.define("bin", value -> radix(value, literal(10), literal(2)));
     table.define("oct", value -> radix(value, literal(10), literal(8)));
-    table.define("conv", 3, 3, a -> radix(a.get(0), a.get(1), a.get(2)));
+    table.define("conv", (value, fromBase, toBase) -> radix(value, fromBase, toBase));
     table.define("to_base64", value -> call("toBase64", STRING, bytes(value)));
     table.define("from_base64", value -> call("fromBase64", BINARY, text(value)));
     table.convertArguments("md5 sha sha1 crc32", 1, Conversions::bytes);
-    table.define("sha2", 2, 2, a -> new Sha2(bytes(a.get(0)), position(a.get(1))));
+    table.define("sha2", (value, bits) -> new Sha2(bytes(value), position(bits)));
     table.define(
         "quote",
-        1,
-        1,
-        a -> new Coalesce(seq(List.of(call("quote", STRING, a.string(0)), literal("NULL")))));
+        value -> new Coalesce(seq(List.of(call("quote", STRING, text(value)), literal("NULL")))));
     table.define("format", 2, 2, MySqlStringFunctions::format);
   }
 
   private static void defineAddresses(FunctionTable table) {
     Class<?> owner = MySqlEncodings.class;
-    table.define("inet_aton", value -> lenient(owner, "ipv4Number", BIGINT, text(value)));
-    table.define("inet_ntoa", value -> lenient(owner, "ipv4Text", STRING, integer(value)));
-    table.define("inet6_aton", value -> lenient(owner, "addressBytes", BINARY, text(value)));
-    table.define("inet6_ntoa", value -> lenient(owner, "addressText", STRING, bytes(value)));
+    table.define(
+        "inet_aton", value -> invokeWithSeverity(owner, "ipv4Number", BIGINT, text(value)));
+    table.define(
+        "inet_ntoa", value -> invokeWithSeverity(owner, "ipv4Text", STRING, integer(value)));
+    table.define(
+        "inet6_aton", value -> invokeWithSeverity(owner, "addressBytes", BINARY, text(value)));
+    table.define(
+        "inet6_ntoa", value -> invokeWithSeverity(owner, "addressText", STRING, bytes(value)));
     table.define("is_ipv4", value -> invoke(owner, "isIpv4", BOOLEAN, text(value)));
     table.define("is_ipv6", value -> invoke(owner, "isIpv6", BOOLEAN, text(value)));
     table.define(
         "gtid_subtract",
-        2,
-        2,
-        call -> invoke(owner, "gtidSubtract", STRING, call.string(0), call.string(1)));
+        (set, removed) -> invoke(owner, "gtidSubtract", STRING, text(set), text(removed)));
     table.define(
         "gtid_subset",
-        2,
-        2,
-        call -> invoke(owner, "gtidSubset", BOOLEAN, call.string(0), call.string(1)));
+        (subset, set) -> invoke(owner, "gtidSubset", BOOLEAN, text(subset), text(set)));
     table.define("is_uuid", value -> invoke(owner, "isUuid", BOOLEAN, text(value)));
     table.define(
         "uuid_to_bin",
         1,
         2,
-        a -> invoke(owner, "uuidBytes", BINARY, text(a.get(0)), truth(a.get(1, 0))));
+        args -> invoke(owner, "uuidBytes", BINARY, text(args.get(0)), truth(args.get(1, 0))));
     table.define(
         "bin_to_uuid",
         1,
         2,
-        a -> invoke(owner, "uuidText", STRING, bytes(a.get(0)), truth(a.get(1, 0))));
+        args -> invoke(owner, "uuidText", STRING, bytes(args.get(0)), truth(args.get(1, 0))));
   }
 
   private static Expression bitsOf(Expression number) {
@@ -353,43 +369,44 @@ final class MySqlStringFunctions {
         "regexp_like",
         2,
         3,
-        a -> new RLike(operand(a.get(0), false), regex(a.get(1), a.get(2, ""))));
+        args -> new RLike(operand(args.get(0), false), regex(args.get(1), args.get(2, ""))));
     table.define(
         "regexp_replace",
         3,
         6,
-        a ->
-            a.size() == 3
-                ? new RegExpReplace(a.characters(0), regex(a.get(1), literal("")), a.characters(2))
+        args ->
+            args.size() == 3
+                ? new RegExpReplace(
+                    args.characters(0), regex(args.get(1), literal("")), args.characters(2))
                 : invoke(
                     MySqlMatches.class,
                     "replace",
                     STRING,
-                    marked(a, unmarked(a.characters(2)), 3, 5),
-                    integer(a.get(4, 0))));
+                    marked(args, unmarked(args.characters(2)), 3, 5),
+                    integer(args.get(4, 0))));
     table.define(
         "regexp_instr",
         2,
         6,
-        a ->
+        args ->
             invoke(
                 MySqlMatches.class,
                 "position",
                 INT,
-                marked(a, literal(""), 2, 5),
-                integer(a.get(3, 1)),
-                truth(a.get(4, 0))));
+                marked(args, literal(""), 2, 5),
+                integer(args.get(3, 1)),
+                truth(args.get(4, 0))));
     table.define(
         "regexp_substr",
         2,
         5,
-        a ->
+        args ->
             invoke(
                 MySqlMatches.class,
                 "substring",
                 STRING,
-                marked(a, literal(""), 2, 4),
-                integer(a.get(3, 1))));
+                marked(args, literal(""), 2, 4),
+                integer(args.get(3, 1))));
   }
 
   /** Marks all matches for {@link MySqlMatches}, given the positions of two optional arguments. */

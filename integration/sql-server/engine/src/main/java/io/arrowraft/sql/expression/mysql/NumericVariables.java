@@ -1,14 +1,14 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.sql.expression.mysql.Terms.BIGINT;
-import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
-import static io.arrowraft.sql.expression.mysql.Terms.DOUBLE;
-import static io.arrowraft.sql.expression.mysql.Terms.STRING;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isBoolean;
-import static io.arrowraft.sql.expression.mysql.Terms.isInteger;
-import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BINARY;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DOUBLE;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isBoolean;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
 
 import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.runtime.MySqlConversions;

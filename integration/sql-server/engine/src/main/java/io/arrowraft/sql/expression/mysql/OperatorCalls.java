@@ -71,7 +71,7 @@ public final class OperatorCalls {
 
   /** Returns the condition of a branch of {@code CASE operand WHEN candidate}. */
   public static Expression matchesCase(Expression operand, Expression candidate) {
-    return complete("WHEN", MySqlComparisons.matchesCase(operand, candidate), operand, candidate);
+    return complete("WHEN", MySqlConditionals.matchesCase(operand, candidate), operand, candidate);
   }
 
   /** {@code CASE WHEN ... THEN ... ELSE otherwise END}. */
@@ -79,7 +79,7 @@ public final class OperatorCalls {
     Expression choice =
         complete(
             "CASE",
-            MySqlComparisons.caseWhen(branches, otherwise),
+            MySqlConditionals.caseWhen(branches, otherwise),
             CaseBranch.operands(branches, otherwise));
     return FractionDigits.record(
         choice, () -> FractionDigits.widestTemporal(CaseBranch.results(branches, otherwise)));
@@ -108,11 +108,13 @@ public final class OperatorCalls {
   /** Decodes the bytes of {@code CHAR(... USING utf16)}. */
   public static Expression fromUtf16(Expression bytes) {
     return complete(
-        "CHAR", Terms.invoke(MySqlStrings.class, "fromUtf16", Terms.STRING, bytes), bytes);
+        "CHAR",
+        CatalystNodes.invoke(MySqlStrings.class, "fromUtf16", OperandTypes.STRING, bytes),
+        bytes);
   }
 
   public static Expression collate(Expression value, String collation) {
-    Expression text = Terms.cast(Conversions.text(value), Terms.STRING);
+    Expression text = CatalystNodes.cast(Conversions.text(value), OperandTypes.STRING);
     return complete("COLLATE", MySqlCollations.collate(text, collation), value);
   }
 

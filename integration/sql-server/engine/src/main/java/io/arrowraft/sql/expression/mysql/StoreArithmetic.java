@@ -1,10 +1,10 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.Decimals.integerDigits;
 import static io.arrowraft.sql.expression.mysql.Decimals.typeScale;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
-import static io.arrowraft.sql.expression.mysql.Terms.nullOf;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.type.DeclaredType;
@@ -79,7 +79,9 @@ public final class StoreArithmetic {
     if (value instanceof Literal constant) {
       return constant.value() instanceof Number number && number.longValue() >= 0;
     } else if (value instanceof Add || value instanceof Multiply || value instanceof Cast) {
-      return value.children().forall(operand -> Terms.isInteger(operand) && isNatural(operand));
+      return value
+          .children()
+          .forall(operand -> OperandTypes.isInteger(operand) && isNatural(operand));
     }
     return DeclaredType.of(value).filter(DeclaredType::isUnsignedInteger).isPresent();
   }

@@ -1,15 +1,15 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
-import static io.arrowraft.sql.expression.mysql.Terms.BOOLEAN;
-import static io.arrowraft.sql.expression.mysql.Terms.DATETIME;
-import static io.arrowraft.sql.expression.mysql.Terms.TIME;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
-import static io.arrowraft.sql.expression.mysql.Terms.isString;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BOOLEAN;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.DATETIME;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.TIME;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
@@ -56,7 +56,7 @@ final class TemporalComparisons {
   /** An invalid constant becomes a value that no time equals, or a bound that all times satisfy. */
   static Expression comparedTime(Operator operator, Expression time, Expression constant) {
     boolean isLowerBound = operator.weak() == Operator.GREATER_OR_EQUAL;
-    return Terms.lenient(
+    return CatalystNodes.invokeWithSeverity(
         ComparedTimes.class,
         "timeOr",
         TIME,
@@ -89,8 +89,8 @@ final class TemporalComparisons {
   /** Only a column converts a number to its type, so {@code now() > 20990101} is true. */
   static boolean comparesAsNumber(Expression value, Expression constant) {
     return !isColumn(value)
-        && Terms.isNumber(constant)
-        && (isTime(value) || Terms.isDateOrTimestamp(value));
+        && OperandTypes.isNumber(constant)
+        && (isTime(value) || OperandTypes.isDateOrTimestamp(value));
   }
 
   static boolean isColumn(Expression value) {
@@ -102,24 +102,24 @@ final class TemporalComparisons {
 
   /** In {@code date_column = string_column}, the string loses its time of day. */
   static Expression operand(Expression value, Expression other) {
-    return isString(value) && !isConstant(value) && Terms.isDate(other) && !isConstant(other)
+    return isString(value) && !isConstant(value) && OperandTypes.isDate(other) && !isConstant(other)
         ? Conversions.date(datetime(value))
         : value;
   }
 
   /** Converts an operand of a comparison with a date. */
   static Expression datetime(Expression operand) {
-    if (!isString(operand) && !Terms.isBoolean(operand)) {
+    if (!isString(operand) && !OperandTypes.isBoolean(operand)) {
       return Conversions.datetime(operand);
     }
     return isConstant(operand)
         ? constantDatetime(operand, DATETIME)
-        : Terms.lenient(
+        : CatalystNodes.invokeWithSeverity(
             ComparedTimes.class,
             "datetimeOrZero",
             DATETIME,
             text(operand),
-            literal(Terms.sessionZone()),
+            literal(EvaluationModes.sessionZone()),
             literal(false));
   }
 

@@ -2,12 +2,12 @@ package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isConstant;
-import static io.arrowraft.sql.expression.mysql.Terms.isString;
-import static io.arrowraft.sql.expression.mysql.Terms.isTime;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
@@ -101,7 +101,8 @@ public final class TimeStringComparisons {
   /** Returns whether {@link #in} handles a list. */
   static boolean appliesToList(Expression time, List<Expression> candidates) {
     return candidates.stream().anyMatch(each -> applies(time, each))
-        && candidates.stream().allMatch(each -> applies(time, each) || Terms.isUntyped(each));
+        && candidates.stream()
+            .allMatch(each -> applies(time, each) || OperandTypes.isUntyped(each));
   }
 
   /**
@@ -121,7 +122,7 @@ public final class TimeStringComparisons {
         invoke(
             ComparedTimes.class,
             "requireAllOrNoTimes",
-            Terms.BOOLEAN,
+            OperandTypes.BOOLEAN,
             new CreateArray(seq(strings), false));
     return new And(check, new In(time, seq(times)));
   }

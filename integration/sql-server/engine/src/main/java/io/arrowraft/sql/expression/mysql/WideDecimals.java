@@ -1,15 +1,15 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Decimals.PRECISION_MAX;
 import static io.arrowraft.sql.expression.mysql.Decimals.scale;
-import static io.arrowraft.sql.expression.mysql.Terms.BINARY;
-import static io.arrowraft.sql.expression.mysql.Terms.STRING;
-import static io.arrowraft.sql.expression.mysql.Terms.cast;
-import static io.arrowraft.sql.expression.mysql.Terms.invoke;
-import static io.arrowraft.sql.expression.mysql.Terms.isFloating;
-import static io.arrowraft.sql.expression.mysql.Terms.isNumber;
-import static io.arrowraft.sql.expression.mysql.Terms.lenient;
-import static io.arrowraft.sql.expression.mysql.Terms.literal;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.BINARY;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isFloating;
+import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.Warnings;
@@ -117,7 +117,7 @@ public final class WideDecimals {
     Expression value = DeclaredColumns.numberedChoice(given);
     Expression number = Conversions.number(value);
     return isFloating(number)
-        ? lenient(
+        ? invokeWithSeverity(
             WideNumbers.class,
             "ofText",
             BINARY,

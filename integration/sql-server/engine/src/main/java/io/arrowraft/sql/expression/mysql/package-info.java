@@ -18,7 +18,7 @@
  *   <li>A comparison of a column with a constant converts the constant wherever that gives the same
  *       result, so that the comparison can use a key.
  *   <li>An invalid value or a division by zero adds a warning or fails. The plan contains the
- *       choice, which {@code MySqlFunctions.setModes} makes for each statement.
+ *       choice, which {@code EvaluationModes.set} makes for each statement.
  * </ol>
  *
  * <p>All classes are stateless or immutable. They read the time zone and the modes from the {@code

@@ -56,7 +56,7 @@ final class Lexer {
   private int statementStart;
   private int placeholders;
   private int tokenCount;
-  private List<Token> tokens;
+  private List<Token> tokens = List.of();
 
   Lexer(String script, Dialect dialect) {
     this.script = script;

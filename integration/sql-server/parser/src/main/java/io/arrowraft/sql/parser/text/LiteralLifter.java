@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a {@link LiftedStatement} in one pass over the tokens.
@@ -49,7 +50,7 @@ final class LiteralLifter {
 
   /** The state of one level of parentheses. */
   private static final class Level {
-    Level outer;
+    @Nullable Level outer;
     Clause clause = Clause.OTHER;
 
     /** Whether the text at this level is part of the label of a result column. */
@@ -150,7 +151,7 @@ final class LiteralLifter {
     Token before = at(first - 1);
     Token after = at(last + 1);
     if (level.list && (before.is("(") || before.is(",")) && (after.is(",") || after.is(")"))) {
-      return level.clause == Clause.ROW && level.outer.outer == null
+      return level.clause == Clause.ROW && level.outer != null && level.outer.outer == null
           ? Position.ROW_VALUE
           : Position.OPERAND;
     }
@@ -160,7 +161,7 @@ final class LiteralLifter {
   }
 
   /** Returns the value to take out of the text, or null to keep the token. */
-  private ValueSource source(int first, int last, Position position) {
+  private @Nullable ValueSource source(int first, int last, Position position) {
     Token token = in.get(last);
     if (token.kind() == Kind.PLACEHOLDER) {
       return new ValueSource.Placeholder(Integer.parseInt(token.text()), exampleArgument(first));
@@ -175,7 +176,7 @@ final class LiteralLifter {
     return literal instanceof LiteralValue.WideDecimal ? null : literal;
   }
 
-  private ValueSource variable(int position) {
+  private @Nullable ValueSource variable(int position) {
     String name = in.get(position).text();
     if (!isAssigned(position)) {
       return new ValueSource.Variable(name);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** One statement as the client sent it, split into tokens. Immutable. */
 public final class SqlText {
@@ -30,7 +31,7 @@ public final class SqlText {
   private final Set<String> assignedVariables;
 
   /** Computed on first use. A race only computes it twice. */
-  private StatementDigest digest;
+  private @Nullable StatementDigest digest;
 
   SqlText(
       String source,

@@ -3,6 +3,7 @@ package io.arrowraft.sql.parser.text;
 import io.arrowraft.sql.parser.text.Token.Kind;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the statements that differ only in their values. For example, {@code WHERE id IN (1,
@@ -51,7 +52,7 @@ public final class StatementDigest {
   }
 
   /** Returns the hash if the argument is null, and otherwise appends the start of the text. */
-  private long normalize(StringBuilder text) {
+  private long normalize(@Nullable StringBuilder text) {
     long sum = FNV_BASIS;
     for (int i = 0, end;
         i < tokens.size() && (text == null || text.length() <= TEXT_LENGTH_MAX);

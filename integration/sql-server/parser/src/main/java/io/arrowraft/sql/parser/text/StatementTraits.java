@@ -1,5 +1,6 @@
 package io.arrowraft.sql.parser.text;
 
+import java.util.Locale;
 import java.util.Set;
 
 /** Properties of a statement that are known without a syntax tree, in both dialects. */
@@ -22,6 +23,23 @@ public final class StatementTraits {
   /** Returns whether it reports on the previous statement, as {@code SHOW WARNINGS} does. */
   public static boolean readsDiagnostics(SqlText text) {
     return text.token(0).is("SHOW") && DIAGNOSTICS.contains(text.token(1).keyword());
+  }
+
+  /** Returns whether it calls {@code LAST_INSERT_ID} with an argument. */
+  public static boolean setsLastInsertId(SqlText text) {
+    for (TokenCursor in = new TokenCursor(text); !in.atEnd(); in.next()) {
+      if (in.at("LAST_INSERT_ID", "(") && !in.peek(2).is(")")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether one of its names has a suffix, which is given in lower case. */
+  public static boolean hasNameEndingWith(SqlText text, String suffix) {
+    return text.tokens().stream()
+        .anyMatch(
+            token -> token.isName() && token.text().toLowerCase(Locale.ROOT).endsWith(suffix));
   }
 
   /** Returns whether it is {@code USE}. */

@@ -2,7 +2,6 @@ package io.arrowraft.sql.parser.text;
 
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.parser.text.Token.Kind;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -231,15 +230,5 @@ public final class TokenCursor {
       throw error("expected " + expected);
     }
     return next();
-  }
-
-  /** Consumes the number after {@code WAIT} in a locking clause. */
-  public long waitSeconds() {
-    long seconds = integer();
-    long max = Duration.ofDays(1).toSeconds();
-    if (seconds < 0 || seconds > max) {
-      throw error("WAIT requires 0 to " + max + " seconds");
-    }
-    return seconds;
   }
 }

@@ -2,8 +2,9 @@
  * Splits SQL text into tokens, by the lexical rules of MySQL or of Spark SQL.
  *
  * <p>Read {@link io.arrowraft.sql.parser.text.SqlText}, {@link io.arrowraft.sql.parser.text.Token}
- * and {@code Lexer}. {@link io.arrowraft.sql.parser.text.TokenCursor} serves the parsers of small
- * statements.
+ * and {@code Lexer}. {@link io.arrowraft.sql.parser.text.TokenCursor} serves the parsers. The other
+ * public classes examine or rewrite a statement without parsing it, so that no other module needs
+ * tokens. {@link io.arrowraft.sql.parser.text.LiftedStatement} does so for the plan cache.
  *
  * <ol>
  *   <li>Lexing takes linear time and does not recurse. Nesting is limited here, before any
@@ -15,4 +16,7 @@
  *
  * <p>A cursor belongs to one thread. All other public classes are immutable.
  */
+@NullMarked
 package io.arrowraft.sql.parser.text;
+
+import org.jspecify.annotations.NullMarked;

@@ -2,7 +2,6 @@ package io.arrowraft.sql.parser;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.parser.tree.QualifiedName;
 import io.arrowraft.sql.parser.tree.query.ColumnAssignment;
@@ -25,22 +24,18 @@ import java.util.List;
 import java.util.Optional;
 
 /** Parses a query, an {@code INSERT}, a {@code REPLACE}, an {@code UPDATE} or a {@code DELETE}. */
-public final class StatementParser {
+final class DataStatementParser {
   private final TokenCursor in;
   private final QueryParser queries;
 
-  private StatementParser(SqlText text, List<Token> tokens) {
-    this.in = new TokenCursor(text, tokens);
+  private DataStatementParser(SqlText text) {
+    this.in = new TokenCursor(text);
     this.queries = new QueryParser(in);
   }
 
-  /**
-   * Parses a whole statement, or fails with {@link SqlError#SYNTAX}.
-   *
-   * @param tokens the tokens of the text, with parameters in place of some values
-   */
-  public static DataStatement parse(SqlText text, List<Token> tokens) {
-    StatementParser parser = new StatementParser(text, tokens);
+  /** Parses a whole statement, or fails with {@link SqlError#SYNTAX}. */
+  static DataStatement parse(SqlText text) {
+    DataStatementParser parser = new DataStatementParser(text);
     DataStatement statement = parser.statement();
     if (parser.in.at("RETURNING")) {
       throw SqlError.UNSUPPORTED.exception(
@@ -48,14 +43,6 @@ public final class StatementParser {
     }
     parser.in.expectEnd();
     return statement;
-  }
-
-  /** Parses a text that is one expression. */
-  public static Expr expression(SqlText text) {
-    StatementParser parser = new StatementParser(text, text.tokens());
-    Expr value = parser.queries.values().expression();
-    parser.in.expectEnd();
-    return value;
   }
 
   private DataStatement statement() {

@@ -1,0 +1,55 @@
+package io.arrowraft.sql.expression.mysql;
+
+import io.arrowraft.sql.error.Warnings;
+import org.apache.spark.sql.internal.SQLConf;
+
+/**
+ * The settings of a session that become part of a statement's expressions. They are stored in the
+ * {@code SQLConf} of the planning thread, because Catalyst passes only the arguments to a function.
+ */
+public final class EvaluationModes {
+  private static final String INVALID_VALUE = "arrowraft.severity.invalidValue";
+  private static final String DIVISION_BY_ZERO = "arrowraft.severity.divisionByZero";
+  private static final String SIGNED_SUBTRACTION = "arrowraft.signedSubtraction";
+
+  private EvaluationModes() {}
+
+  /**
+   * Sets the modes for the current statement.
+   *
+   * @param strict whether the statement fails where a query would add a warning
+   * @param reportsDivision whether a division by zero is reported at all
+   * @param signedSubtraction whether a difference of unsigned integers is signed
+   */
+  public static void set(boolean strict, boolean reportsDivision, boolean signedSubtraction) {
+    SQLConf settings = SQLConf.get();
+    int severity = strict ? Warnings.FAIL : Warnings.WARN;
+    settings.setConfString(INVALID_VALUE, Integer.toString(severity));
+    settings.setConfString(
+        DIVISION_BY_ZERO, Integer.toString(reportsDivision ? severity : Warnings.IGNORE));
+    settings.setConfString(SIGNED_SUBTRACTION, Boolean.toString(signedSubtraction));
+  }
+
+  static String sessionZone() {
+    return SQLConf.get().sessionLocalTimeZone();
+  }
+
+  /** Returns the severity in {@link Warnings} of {@code 'x' + 1}. By default, it fails. */
+  static int invalidValueSeverity() {
+    return severity(INVALID_VALUE);
+  }
+
+  /** Returns the severity in {@link Warnings} of {@code 1 / 0}. By default, it fails. */
+  static int divisionByZeroSeverity() {
+    return severity(DIVISION_BY_ZERO);
+  }
+
+  /** Returns whether {@code CAST(0 AS UNSIGNED) - 1} is -1 instead of an error. */
+  static boolean hasSignedSubtraction() {
+    return Boolean.parseBoolean(SQLConf.get().getConfString(SIGNED_SUBTRACTION, "false"));
+  }
+
+  private static int severity(String setting) {
+    return Integer.parseInt(SQLConf.get().getConfString(setting, Integer.toString(Warnings.FAIL)));
+  }
+}
