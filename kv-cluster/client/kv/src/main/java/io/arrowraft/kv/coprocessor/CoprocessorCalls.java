@@ -7,6 +7,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.keyvalue.Wire;
 import io.arrowraft.kv.region.Region;
 import io.arrowraft.kv.region.RegionCalls;
+import io.arrowraft.kv.region.ReplicaSelector;
 import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.kv.retry.BackoffKind;
 import io.arrowraft.kv.txn.LockResolver;
@@ -43,7 +44,7 @@ public final class CoprocessorCalls {
   public CoprocessorCalls(RegionCalls calls, LockResolver resolver) {
     this.calls = calls;
     this.resolver = resolver;
-    this.replicas = new ReplicaSelector(calls);
+    this.replicas = calls.newPlanReplicaSelector();
   }
 
   /**

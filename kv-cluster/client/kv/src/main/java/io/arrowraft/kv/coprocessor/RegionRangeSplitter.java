@@ -7,10 +7,12 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.kv.region.Region;
 import io.arrowraft.kv.region.RegionCalls;
+import io.arrowraft.kv.region.ReplicaSelector;
 import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.kv.retry.BackoffKind;
 import io.arrowraft.pd.client.StoreInfo;
 import io.arrowraft.proto.metapb.Peer;
+import io.arrowraft.proto.metapb.PeerRole;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,9 +130,22 @@ final class RegionRangeSplitter {
    * available.
    */
   private CompletableFuture<Void> route(Region region) {
-    return replicas
-        .select(region, routing.replica(), backoff)
+    return lookUpLabels(region)
+        .thenApply(known -> routing.select(region, replicas))
         .thenCompose(peer -> peer.isPresent() ? route(region, peer.get()) : awaitLearner(region));
+  }
+
+  /** Caches the labels that the routing needs. Without a zone, only those of learners matter. */
+  private CompletableFuture<Void> lookUpLabels(Region region) {
+    if (!routing.needsLabels(region, replicas)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    boolean hasZone = !calls.options().zone().isEmpty();
+    return CompletableFuture.allOf(
+        region.peers().stream()
+            .filter(peer -> hasZone || peer.getRole() == PeerRole.Learner)
+            .map(peer -> calls.storeAddress(peer.getStoreId(), backoff))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /**

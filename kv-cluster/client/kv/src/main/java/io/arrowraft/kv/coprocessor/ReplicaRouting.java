@@ -1,9 +1,13 @@
 package io.arrowraft.kv.coprocessor;
 
+import io.arrowraft.kv.region.Region;
+import io.arrowraft.kv.region.ReplicaSelector;
+import io.arrowraft.proto.metapb.Peer;
 import io.arrowraft.runtime.Durations;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Selects which replicas execute coprocessor plans. The choice never affects the result, because a
@@ -52,5 +56,30 @@ public record ReplicaRouting(Replica replica, Duration freshnessBound) implement
   /** Returns a routing with a freshness bound of one second. */
   public static ReplicaRouting of(Replica replica) {
     return new ReplicaRouting(replica, BOUND_DEFAULT);
+  }
+
+  /** Returns whether the labels of the region's stores must be looked up before {@link #select}. */
+  boolean needsLabels(Region region, ReplicaSelector replicas) {
+    return switch (replica) {
+      case LEADER -> false;
+      // The placement driver, which has the labels, may be in another zone.
+      case STALE -> region.peers().stream().noneMatch(replicas::isNear);
+      case AUTO, FOLLOWER, LEARNER -> true;
+    };
+  }
+
+  /** Selects a replica. Returns empty only if a columnar learner is required and there is none. */
+  Optional<Peer> select(Region region, ReplicaSelector replicas) {
+    return switch (replica) {
+      case LEADER -> Optional.of(region.leader());
+      case FOLLOWER -> Optional.of(replicas.follower(region));
+      case LEARNER -> replicas.columnarLearner(region);
+      case AUTO, STALE ->
+          replicas
+              .columnarLearner(region)
+              .filter(replicas::isHealthy)
+              .filter(learner -> replica == Replica.AUTO || replicas.isNear(learner))
+              .or(() -> Optional.of(replicas.nearestVoter(region)));
+    };
   }
 }

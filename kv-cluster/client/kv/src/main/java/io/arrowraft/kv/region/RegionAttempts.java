@@ -4,6 +4,7 @@ import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.error.OutcomeUnknownException;
 import io.arrowraft.client.error.OverloadedException;
+import io.arrowraft.client.options.ReadPreference;
 import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.kv.retry.BackoffKind;
 import io.arrowraft.proto.errorpb.Error;
@@ -53,11 +54,13 @@ final class RegionAttempts<Q, R> {
   }
 
   CompletableFuture<RegionOutcome<R>> start() {
-    if (!request.anyReplica() || (!isStale() && sender.replicas().isLeaderOnly())) {
+    if (!request.anyReplica() || (!isStale() && sender.readPreference() == ReadPreference.LEADER)) {
       attempt();
       return outcome;
     }
-    (isStale() ? sender.replicas().nearest(region) : sender.replicas().choose(region))
+    (isStale()
+            ? sender.replicas().nearestRowReplica(region)
+            : sender.replicas().select(region, sender.readPreference()))
         .whenComplete(
             (chosen, failure) -> {
               if (failure == null && chosen.getId() != region.leader().getId()) {
@@ -164,7 +167,7 @@ final class RegionAttempts<Q, R> {
     }
     if (asReplica) {
       if (!isStale() && (error.get().hasNotLeader() || error.get().hasReadIndexNotReady())) {
-        sender.replicas().avoid(target);
+        sender.replicas().storeFailed(target.getStoreId());
       }
       fallBackToLeader(describe(error.get()));
       return;
@@ -259,7 +262,7 @@ final class RegionAttempts<Q, R> {
         sender.stores().invalidate(target.getStoreId());
       }
       if (rpc.status() == RpcStatus.DEADLINE_EXCEEDED) {
-        sender.replicas().avoid(target);
+        sender.replicas().storeFailed(target.getStoreId());
       }
       fallBackToLeader(reason);
     } else if (rpc.isUnreached()) {

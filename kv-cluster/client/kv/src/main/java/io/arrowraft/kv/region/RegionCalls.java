@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -511,12 +510,13 @@ public final class RegionCalls {
     return sender.address(storeId, backoff);
   }
 
-  /**
-   * Returns the labels of a store, or an empty map if its {@linkplain #storeAddress address} is not
-   * cached.
-   */
-  public Map<String, String> storeLabels(long storeId) {
-    return sender.stores().labels(storeId);
+  /** Creates a selector for coprocessor plans. {@link #storeAddress} caches the labels it uses. */
+  public ReplicaSelector newPlanReplicaSelector() {
+    return new ReplicaSelector(
+        ReplicaSelector.Workload.COPROCESSOR,
+        options().zone(),
+        sender.stores(),
+        environment().time());
   }
 
   /** Invalidates the cached address of a store, which may have restarted at a different address. */

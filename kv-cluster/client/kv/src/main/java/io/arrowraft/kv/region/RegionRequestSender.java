@@ -1,6 +1,7 @@
 package io.arrowraft.kv.region;
 
 import io.arrowraft.client.options.ClientOptions;
+import io.arrowraft.client.options.ReadPreference;
 import io.arrowraft.kv.keyvalue.Wire;
 import io.arrowraft.kv.retry.Backoff;
 import io.arrowraft.kv.retry.BackoffKind;
@@ -35,7 +36,7 @@ final class RegionRequestSender {
   private final RouteMonitor routes;
   private final RegionCache cache;
   private final StoreAddressCache stores;
-  private final ReplicaChoice replicas;
+  private final ReplicaSelector replicas;
   private final RetryingPdCalls placement;
   private final ClientOptions options;
   private final TimeSource time;
@@ -56,7 +57,9 @@ final class RegionRequestSender {
     this.routes = routes;
     this.cache = cache;
     this.stores = new StoreAddressCache(loop, placement.pd());
-    this.replicas = new ReplicaChoice(options.reads(), options.zone(), stores, environment.time());
+    this.replicas =
+        new ReplicaSelector(
+            ReplicaSelector.Workload.KEY_VALUE, options.zone(), stores, environment.time());
     this.placement = placement;
     this.options = options;
     this.time = environment.time();
@@ -222,7 +225,11 @@ final class RegionRequestSender {
     return cache;
   }
 
-  ReplicaChoice replicas() {
+  ReadPreference readPreference() {
+    return options.reads();
+  }
+
+  ReplicaSelector replicas() {
     return replicas;
   }
 
