@@ -1,6 +1,7 @@
 package io.arrowraft.backup.job;
 
 import io.arrowraft.catalog.AsyncClient;
+import io.arrowraft.runtime.ByteRateLimiter;
 import io.arrowraft.runtime.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,12 +17,12 @@ public final class TransferRate {
 
   private final TimeSource time;
 
-  /** The time by which all bytes so far are within the limit. Guarded by this. */
-  private long dueNanos;
+  /** Guarded by this. */
+  private final ByteRateLimiter limiter;
 
   public TransferRate(TimeSource time) {
     this.time = time;
-    this.dueNanos = time.nanos();
+    this.limiter = new ByteRateLimiter(time.nanos());
   }
 
   /**
@@ -43,7 +44,7 @@ public final class TransferRate {
         }
         check.run();
         if (bytesPerSecond > 0) {
-          long due = reserve((long) (pending * 1e9 / bytesPerSecond));
+          long due = reserve(pending, bytesPerSecond);
           for (long left = due - time.nanos(); left > 0; left = due - time.nanos()) {
             pause(client, Duration.ofNanos(Math.min(left, PAUSE_NANOS_MAX)));
             check.run();
@@ -54,10 +55,8 @@ public final class TransferRate {
     };
   }
 
-  private synchronized long reserve(long nanos) {
-    long earliest = time.nanos() - BURST_NANOS;
-    dueNanos = (dueNanos - earliest < 0 ? earliest : dueNanos) + nanos;
-    return dueNanos;
+  private synchronized long reserve(long bytes, long bytesPerSecond) {
+    return limiter.reserve(time.nanos() - BURST_NANOS, bytes, bytesPerSecond);
   }
 
   /** Blocks the calling thread. */

@@ -1,5 +1,6 @@
 package io.arrowraft.server.flow;
 
+import io.arrowraft.runtime.ByteRateLimiter;
 import io.arrowraft.runtime.Priority;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.region.BusyCause;
@@ -67,16 +68,17 @@ public final class FlowController {
   private double writesPerSecond;
   private double allowedPerSecond;
 
-  /** Time at which all writes admitted so far will have drained at the allowed rate. */
-  private long drainedAtNanos;
+  /** Paces the writes at {@link #allowedPerSecond} while the engine is behind. */
+  private final ByteRateLimiter throttledWrites;
 
-  /** The same for the low-priority writes and their own rate limit. */
-  private long lowDrainedAtNanos;
+  /** Paces the low-priority writes at their configured limit. */
+  private ByteRateLimiter lowPriorityWrites;
 
   public FlowController(FlowLimits limits, TimeSource time, MeterRegistry meters) {
     this.memory = new StoreMemoryPool(limits.memoryBytesMax(), meters);
-    reconfigure(limits);
     this.time = time;
+    this.throttledWrites = new ByteRateLimiter(time.nanos());
+    reconfigure(limits);
     this.observedNanos = time.nanos();
     this.delayed =
         Counter.builder("arrowraft_server_flow_delayed_writes_total")
@@ -102,7 +104,7 @@ public final class FlowController {
 
   /** Changes the limits of a running store. */
   public synchronized void reconfigure(FlowLimits changed) {
-    lowDrainedAtNanos = Long.MIN_VALUE;
+    lowPriorityWrites = new ByteRateLimiter(time.nanos());
     limits = Objects.requireNonNull(changed, "changed");
     memory.reconfigure(changed.memoryBytesMax());
     Duration delay = changed.queueDelayMax();
@@ -215,7 +217,7 @@ public final class FlowController {
   private synchronized Admission paced(long bytes, boolean low) {
     long now = time.nanos();
     boolean throttled = severity > 0;
-    long turn = throttled ? Math.max(now, drainedAtNanos) : now;
+    long turn = throttled ? throttledWrites.nextStart(now) : now;
     if (turn - now > limits.delayMax().toNanos() / (low ? 2 : 1)) {
       rejected.increment();
       return Admission.Busy.of(
@@ -223,7 +225,7 @@ public final class FlowController {
           "the storage engine is overloaded: " + cause,
           bounded(Duration.ofNanos(turn - now)));
     }
-    Duration delay = Duration.ofNanos((low ? Math.max(turn, lowDrainedAtNanos) : turn) - now);
+    Duration delay = Duration.ofNanos((low ? lowPriorityWrites.nextStart(turn) : turn) - now);
     if (delay.compareTo(limits.delayMax()) > 0) {
       rejected.increment();
       return Admission.Busy.of(
@@ -232,13 +234,10 @@ public final class FlowController {
           bounded(delay));
     }
     if (throttled) {
-      drainedAtNanos = turn + (long) (bytes / allowedPerSecond * SECOND_NANOS);
+      throttledWrites.reserve(turn, bytes, allowedPerSecond);
     }
     if (low && limits.lowPriorityBytesPerSecondMax() > 0) {
-      lowDrainedAtNanos =
-          now
-              + delay.toNanos()
-              + (long) (bytes * SECOND_NANOS / limits.lowPriorityBytesPerSecondMax());
+      lowPriorityWrites.reserve(turn, bytes, limits.lowPriorityBytesPerSecondMax());
     }
     if (delay.isZero()) {
       return Admission.NOW;

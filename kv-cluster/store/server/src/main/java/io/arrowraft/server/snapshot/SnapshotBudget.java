@@ -1,5 +1,6 @@
 package io.arrowraft.server.snapshot;
 
+import io.arrowraft.runtime.ByteRateLimiter;
 import io.arrowraft.runtime.TimeSource;
 import io.arrowraft.server.flow.MemoryReservation;
 import java.time.Duration;
@@ -19,8 +20,8 @@ public final class SnapshotBudget {
   private final Supplier<Optional<MemoryReservation>> memory;
   private final AtomicInteger sending = new AtomicInteger();
   private final AtomicInteger receiving = new AtomicInteger();
-  private final RateLimiter out = new RateLimiter();
-  private final RateLimiter in = new RateLimiter();
+  private final ByteRateLimiter out;
+  private final ByteRateLimiter in;
   private volatile SnapshotLimits limits;
   private volatile long freeBytes = Long.MAX_VALUE;
 
@@ -35,6 +36,8 @@ public final class SnapshotBudget {
     this.memory = memory;
     this.limits = limits;
     this.time = time;
+    this.out = new ByteRateLimiter(time.nanos());
+    this.in = new ByteRateLimiter(time.nanos());
   }
 
   public SnapshotLimits limits() {
@@ -99,7 +102,7 @@ public final class SnapshotBudget {
    * Charges {@code bytes} to the send rate limit and returns how long to wait before sending them.
    */
   Duration paceOut(long bytes) {
-    return out.take(bytes);
+    return pace(out, bytes);
   }
 
   /**
@@ -107,20 +110,13 @@ public final class SnapshotBudget {
    * more.
    */
   Duration paceIn(long bytes) {
-    return in.take(bytes);
+    return pace(in, bytes);
   }
 
-  /** Bandwidth limiter for either outgoing or incoming snapshots. */
-  private final class RateLimiter {
-    private long nextFreeNanos;
-    private boolean begun;
-
-    synchronized Duration take(long bytes) {
-      long now = time.nanos();
-      long turn = begun ? Math.max(now, nextFreeNanos) : now;
-      begun = true;
-      nextFreeNanos = turn + (long) (bytes * 1e9 / limits.bytesPerSecond());
-      return Duration.ofNanos(turn - now);
-    }
+  private synchronized Duration pace(ByteRateLimiter direction, long bytes) {
+    long now = time.nanos();
+    long start = direction.nextStart(now);
+    direction.reserve(start, bytes, limits.bytesPerSecond());
+    return Duration.ofNanos(start - now);
   }
 }
