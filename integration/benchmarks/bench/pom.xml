@@ -11,7 +11,7 @@
   </parent>
   <artifactId>arrowraft-bench</artifactId>
   <name>Arrowraft :: bench</name>
-  <description>Key-value and transaction benchmarks that compare a cluster with other systems in one run</description>
+  <description>Key-value and SQL benchmarks that compare a cluster with other systems in one run</description>
 
   <properties>
     <!-- Not published. -->
@@ -26,13 +26,9 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-pd</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-server</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId></dependency>
-    <dependency><groupId>io.trino.tpch</groupId><artifactId>tpch</artifactId></dependency>
-    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-tpch</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>org.tikv</groupId><artifactId>tikv-client-java</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 

@@ -92,11 +92,6 @@ record BenchmarkOptions(
     return new BenchmarkOptions(clients, warmUpMillis, millis, other, targets);
   }
 
-  /** Returns a copy without targets, for benchmarks that measure only Arrowraft. */
-  BenchmarkOptions withoutTargets() {
-    return withTargets(List.of());
-  }
-
   BenchmarkOptions withTargets(List<String> other) {
     return new BenchmarkOptions(clients, warmUpMillis, millis, regions, other);
   }

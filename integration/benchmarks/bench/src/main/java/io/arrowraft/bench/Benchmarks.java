@@ -34,8 +34,6 @@ public final class Benchmarks {
               Map.entry("tpcds", "TpcdsBench"),
               Map.entry("first-query", "FirstQueryBench"),
               Map.entry("ch", "ChBench"),
-              Map.entry("htap", "HtapBench"),
-              Map.entry("nested", "NestedBench"),
               Map.entry("sql-olap", "SqlOlapBench"),
               Map.entry("scale", "scale.ScaleBench"),
               Map.entry("scale-pd", "scale.PlacementBench"),
@@ -49,15 +47,7 @@ public final class Benchmarks {
   private static Map<String, Class<?>> byName() {
     Map<String, Class<?>> benchmarks = new LinkedHashMap<>();
     benchmarks.put("raw", RawKvBench.class);
-    benchmarks.put("txn", TransactionsBench.class);
-    benchmarks.put("ycsb", YcsbBench.class);
-    benchmarks.put("region", RegionTimesBench.class);
-    benchmarks.put("failover", FailoverBench.class);
-    benchmarks.put("restart", RestartBench.class);
-    benchmarks.put("idle", IdleRegionsBench.class);
     benchmarks.put("overload", OverloadBench.class);
-    benchmarks.put("load", LoadBench.class);
-    benchmarks.put("timestamps", TimestampBench.class);
     return benchmarks;
   }
 

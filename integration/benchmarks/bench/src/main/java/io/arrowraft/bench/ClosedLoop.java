@@ -39,22 +39,7 @@ final class ClosedLoop {
    * @param warmUpMillis the minimum warm-up time; the warm-up continues until JIT compilation has
    *     subsided
    * @param syncs returns the cumulative number of log syncs, or a negative number if unknown
-   */
-  static LoadResult run(
-      String name,
-      int clients,
-      long warmUpMillis,
-      long millis,
-      LongSupplier syncs,
-      Operation operation)
-      throws InterruptedException {
-    return run(name, clients, warmUpMillis, millis, syncs, List.of(), operation);
-  }
-
-  /**
-   * Runs a load on stores in other processes, and reports their CPU time.
-   *
-   * @param stores if empty, the CPU time of this process is reported
+   * @param stores the processes whose CPU time is reported; if empty, this process
    */
   static LoadResult run(
       String name,

@@ -17,6 +17,9 @@ import java.nio.file.Path;
  * number.
  */
 public final class ClusterMain {
+  /** Precedes the placement driver's address, which is printed once the cluster is serving. */
+  static final String SERVES = "serves at ";
+
   /** Requests the heap usage in MiB. */
   static final String HEAP = "heap";
 
@@ -30,7 +33,7 @@ public final class ClusterMain {
    */
   public static void main(String[] args) throws IOException {
     EmbeddedCluster cluster = EmbeddedCluster.start(EmbeddedOptions.defaults(Path.of(args[0])));
-    System.out.println(NodeMain.SERVES + cluster.pdAddress());
+    System.out.println(SERVES + cluster.pdAddress());
     BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = requests.readLine(); line != null; line = requests.readLine()) {

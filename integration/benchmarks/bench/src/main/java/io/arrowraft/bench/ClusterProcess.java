@@ -20,7 +20,7 @@ final class ClusterProcess implements AutoCloseable {
   private ClusterProcess(Process process) throws IOException {
     this.process = process;
     this.lines = process.inputReader(StandardCharsets.UTF_8);
-    this.pdAddress = line(NodeMain.SERVES);
+    this.pdAddress = line(ClusterMain.SERVES);
   }
 
   /**

@@ -1,6 +1,5 @@
 /**
- * Key-value and transaction benchmarks, including a comparison of raw puts and gets with other
- * systems.
+ * Key-value and SQL benchmarks, including a comparison of raw puts and gets with other systems.
  *
  * <p>Invariants:
  *

@@ -99,16 +99,6 @@ final class StoreProcesses implements AutoCloseable {
     }
   }
 
-  /** Returns the samples of a metric from the store that was started last. */
-  List<String> samplesOfLastStore(String metric) throws IOException, InterruptedException {
-    return samples(metric, stores);
-  }
-
-  /** Returns a string that occurs only in the command line of the last store's process. */
-  String markOfLastStore() {
-    return layout.storeData(stores).toString();
-  }
-
   void load(double scale) throws IOException {
     new DemoTables(ClientOptions.of(pdAddress()), layout.data(), scale, out).load();
   }
@@ -182,7 +172,7 @@ final class StoreProcesses implements AutoCloseable {
         .toList();
   }
 
-  static double value(String sample) {
+  private static double value(String sample) {
     return Double.parseDouble(sample.substring(sample.lastIndexOf(' ')));
   }
 

@@ -76,7 +76,7 @@ final class TaxTransfers implements AutoCloseable {
   }
 
   /** Runs one transfer between two rows, given by their primary keys. */
-  static void transfer(
+  private static void transfer(
       AsyncClient client, TableHandle lineitem, List<Object> from, List<Object> to) {
     client.transact(
         transaction -> {

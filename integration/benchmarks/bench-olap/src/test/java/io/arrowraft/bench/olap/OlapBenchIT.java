@@ -59,19 +59,6 @@ class OlapBenchIT {
     assertThat(OlapQuery.named(List.of("aims"), 1)).hasSize(8);
   }
 
-  @Test
-  void frontierContainsOnlyUndominatedMixes() {
-    ThroughputFrontier.Point queries = new ThroughputFrontier.Point(0, 4);
-    ThroughputFrontier.Point both = new ThroughputFrontier.Point(80, 3);
-    ThroughputFrontier.Point transactions = new ThroughputFrontier.Point(100, 0);
-    ThroughputFrontier frontier =
-        new ThroughputFrontier(
-            List.of(transactions, new ThroughputFrontier.Point(50, 3), both, queries));
-
-    assertThat(frontier.best()).containsExactly(queries, both, transactions);
-    assertThat(frontier.svg()).contains("L60 30L412 103L500 320");
-  }
-
   private static TimedQueryResult result(Object... column) {
     return new TimedQueryResult(Arrays.stream(column).map(List::of).toList(), Duration.ZERO);
   }

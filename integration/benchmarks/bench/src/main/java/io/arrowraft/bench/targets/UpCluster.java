@@ -8,8 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +47,7 @@ public final class UpCluster implements AutoCloseable {
       throw new UncheckedIOException(failure);
     }
     Runtime.getRuntime().addShutdownHook(new Thread(up::destroy));
-    awaitLine(0, "ready: ");
+    awaitLine("ready: ");
   }
 
   /** Finds the launcher of the checkout in which this class was built. */
@@ -96,30 +94,10 @@ public final class UpCluster implements AutoCloseable {
     return stores;
   }
 
-  /**
-   * Kills the first store with SIGKILL, and waits until {@code up} reports it as ready.
-   *
-   * @return the time from the kill until the store began to serve requests, according to its log
-   */
-  public Duration restartFirstStore() {
-    int seen = output().size();
-    ProcessHandle store = stores().get(0);
-    LocalDateTime killed = LocalDateTime.now(ZoneId.systemDefault());
-    store.destroyForcibly();
-    awaitLine(seen, "store-1: pid ");
-    String serving =
-        lines(log.resolveSibling("cluster/store-1/logs/arrowraft.log")).stream()
-            .filter(line -> line.contains("Store is serving"))
-            .reduce((earlier, later) -> later)
-            .orElseThrow();
-    return Duration.between(
-        killed, LocalDateTime.parse(serving.substring(0, serving.indexOf(' ')).replace(',', '.')));
-  }
-
-  private void awaitLine(int skipped, String start) {
+  private void awaitLine(String start) {
     long since = System.nanoTime();
     try {
-      while (output().stream().skip(skipped).noneMatch(line -> line.startsWith(start))) {
+      while (output().stream().noneMatch(line -> line.startsWith(start))) {
         if (up.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
             || System.nanoTime() - since > TIMEOUT.toNanos()) {
           throw new IllegalStateException("`up` did not print '" + start + "': " + output());
@@ -132,12 +110,9 @@ public final class UpCluster implements AutoCloseable {
   }
 
   private List<String> output() {
-    return lines(log);
-  }
 
-  private static List<String> lines(Path file) {
     try {
-      return Files.readAllLines(file, StandardCharsets.UTF_8);
+      return Files.readAllLines(log, StandardCharsets.UTF_8);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
