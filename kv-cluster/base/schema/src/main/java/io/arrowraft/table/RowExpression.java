@@ -2,6 +2,7 @@ package io.arrowraft.table;
 
 import io.arrowraft.table.error.SchemaException;
 import java.time.ZoneId;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -212,5 +213,11 @@ public sealed interface RowExpression {
   /** Returns whether the value depends on the time or on random numbers. */
   default boolean isVolatile() {
     return nodes().anyMatch(node -> node instanceof Call call && call.operator().isVolatile());
+  }
+
+  /** Returns whether this expression reads one of some columns, or a field of one. */
+  default boolean readsAny(Collection<Long> columnIds) {
+    return nodes()
+        .anyMatch(node -> node instanceof Reference used && columnIds.contains(used.columnId()));
   }
 }

@@ -460,4 +460,9 @@ public record TableSchema(
       return ids;
     }
   }
+
+  /** Returns whether another schema is the same version of the same table. */
+  public boolean isSameVersion(TableSchema other) {
+    return tableId == other.tableId && schemaVersion == other.schemaVersion;
+  }
 }

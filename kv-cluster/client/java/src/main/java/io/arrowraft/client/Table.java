@@ -324,8 +324,7 @@ public final class Table<T> {
   private TableRead<T> statement(ReadContext context, TransactionalReader reader) {
     TableSchema schema = context.await(() -> handle.schemaAt(reader));
     RowMapping<T> known = mapping;
-    if (known.schema().tableId() != schema.tableId()
-        || known.schema().schemaVersion() != schema.schemaVersion()) {
+    if (!known.schema().isSameVersion(schema)) {
       known = RowMapping.of(rowClass, schema);
       mapping = known;
     }

@@ -80,9 +80,7 @@ final class RowImportSource implements PairSource {
         .get()
         .thenAccept(
             now -> {
-              if (now.tableId() != view.schema().tableId()
-                  || now.schemaVersion() != view.schema().schemaVersion()
-                  || now.state() != SchemaState.PUBLIC) {
+              if (!now.isSameVersion(view.schema()) || now.state() != SchemaState.PUBLIC) {
                 throw new TransactionAbortedException(
                     ErrorCode.SCHEMA_CHANGED,
                     "The schema of table "

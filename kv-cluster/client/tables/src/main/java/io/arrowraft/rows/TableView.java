@@ -149,7 +149,7 @@ public final class TableView {
 
   /** Returns whether {@code other} has the same table id and schema version as this view. */
   boolean isOf(TableSchema other) {
-    return schema.tableId() == other.tableId() && schema.schemaVersion() == other.schemaVersion();
+    return schema.isSameVersion(other);
   }
 
   /**

@@ -120,8 +120,7 @@ public record SqlTable(
   @Override
   public boolean equals(Object other) {
     return other instanceof SqlTable that
-        && tableSchema.tableId() == that.tableSchema.tableId()
-        && tableSchema.schemaVersion() == that.tableSchema.schemaVersion()
+        && tableSchema.isSameVersion(that.tableSchema)
         && lock.equals(that.lock)
         && timestamp.equals(that.timestamp);
   }

@@ -33,9 +33,7 @@ public sealed interface StoredRelation {
     @Override
     public boolean isCurrent(StatementContext context) {
       TableSchema current = schemaOrNull(name(), context);
-      return current != null
-          && current.tableId() == schema.tableId()
-          && current.schemaVersion() == schema.schemaVersion();
+      return current != null && current.isSameVersion(schema);
     }
   }
 

@@ -38,7 +38,7 @@ public record LoadedSchema(
   }
 
   boolean isVersion(TableSchema other) {
-    return schema.tableId() == other.tableId() && schema.schemaVersion() == other.schemaVersion();
+    return schema.isSameVersion(other);
   }
 
   /** Merges two observations of the same schema version. */

@@ -5,7 +5,6 @@ import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.Partitioning;
-import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableSchema;
@@ -101,13 +100,7 @@ public final class AlterTableTranslator {
         .filter(
             constraint ->
                 constraint instanceof TableConstraint.Check check
-                    && check
-                        .condition()
-                        .nodes()
-                        .anyMatch(
-                            node ->
-                                node instanceof RowExpression.Reference used
-                                    && ids.contains(used.columnId())))
+                    && check.condition().readsAny(ids))
         .<SchemaEdit>map(check -> new SchemaEdit.DropConstraint(check.name()))
         .toList();
   }

@@ -245,13 +245,7 @@ public final class PortableTable {
                       || actions.onUpdate() == ReferentialAction.CASCADE)
           .ifPresent(actions -> assigned.addAll(key.columnIds()));
     }
-    return isOfMySql(check, table)
-        && check
-            .nodes()
-            .noneMatch(
-                node ->
-                    node instanceof RowExpression.Reference used
-                        && assigned.contains(used.columnId()));
+    return isOfMySql(check, table) && !check.readsAny(assigned);
   }
 
   /**

@@ -355,10 +355,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   }
 
   static boolean uses(RowExpression expression, Column column) {
-    return expression
-        .nodes()
-        .anyMatch(
-            node -> node instanceof RowExpression.Reference used && used.columnId() == column.id());
+    return expression.readsAny(List.of(column.id()));
   }
 
   private TableSchema table() {

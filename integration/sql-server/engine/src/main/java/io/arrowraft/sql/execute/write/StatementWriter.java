@@ -78,8 +78,7 @@ final class StatementWriter {
     this.context = context;
     this.batch =
         context.await(context.table(planned.tableName()).batch(context.transaction(), options));
-    if (schema().tableId() != planned.tableId()
-        || schema().schemaVersion() != planned.schemaVersion()) {
+    if (!schema().isSameVersion(planned)) {
       throw new TransactionAbortedException(
           ErrorCode.SCHEMA_CHANGED,
           "Table " + planned.tableName() + " changed after the transaction began");

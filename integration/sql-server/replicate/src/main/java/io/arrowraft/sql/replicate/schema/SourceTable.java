@@ -1,7 +1,6 @@
 package io.arrowraft.sql.replicate.schema;
 
 import io.arrowraft.table.Column;
-import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.SchemaEvolutionState;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableConstraint;
@@ -41,10 +40,8 @@ public record SourceTable(
     return hiddenInputs.contains(columnId)
         || schema.columns().stream()
             .filter(Column::isComputed)
-            .flatMap(column -> column.generator().orElseThrow().formula().orElseThrow().nodes())
-            .anyMatch(
-                node ->
-                    node instanceof RowExpression.Reference used && used.columnId() == columnId);
+            .map(column -> column.generator().orElseThrow().formula().orElseThrow())
+            .anyMatch(formula -> formula.readsAny(List.of(columnId)));
   }
 
   /** Returns the same table under another id. */
