@@ -4,15 +4,12 @@ import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 
-/** Adds and removes the marks that make a plan lock the rows that it reads. */
+/** Adds the marks that make a plan lock the rows that it reads. */
 public final class LockedRelations {
   private LockedRelations() {}
 
@@ -34,25 +31,5 @@ public final class LockedRelations {
               plan, Map.of("table", old -> table.locked(policy, /* withChildren= */ true)));
     }
     return plan.mapChildren(child -> lockAll(child, policy));
-  }
-
-  /** Returns a plan that locks nothing, or empty if the plan skips locked rows. */
-  public static Optional<LogicalPlan> withoutLocks(LogicalPlan plan) {
-    List<LockWaitPolicy> removed = new ArrayList<>();
-    LogicalPlan unlocked =
-        PlanTrees.transform(
-            plan,
-            node -> {
-              if (node instanceof DataSourceV2Relation relation
-                  && relation.table() instanceof SqlTable table
-                  && table.lock().isPresent()) {
-                removed.add(table.lock().get());
-                return Trees.copy(node, Map.of("table", old -> SqlTable.of(table.tableSchema())));
-              }
-              return node;
-            });
-    return removed.stream().anyMatch(LockWaitPolicy::skipLocked)
-        ? Optional.empty()
-        : Optional.of(unlocked);
   }
 }

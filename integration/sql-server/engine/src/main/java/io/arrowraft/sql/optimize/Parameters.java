@@ -2,6 +2,7 @@ package io.arrowraft.sql.optimize;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
+import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.StatementTemplate.Parameter;
@@ -138,7 +139,7 @@ final class Parameters {
     } else if (expression instanceof CurrentDatabase) {
       return of(SessionValue.DATABASE);
     } else if (expression instanceof CurrentCatalog) {
-      return Literal.create(Relations.CATALOG, DataTypes.StringType);
+      return Literal.create(SessionlessSpark.CATALOG, DataTypes.StringType);
     }
     return expression;
   }

@@ -11,6 +11,7 @@ import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
+import io.arrowraft.spark.planner.options.NativeTypes;
 import io.arrowraft.spark.planner.table.TimeTravel;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;
@@ -30,7 +31,6 @@ import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,26 +44,21 @@ import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedRelation;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedTableValuedFunction;
 import org.apache.spark.sql.catalyst.expressions.Alias;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.OneRowRelation;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.ScriptTransformation;
 import org.apache.spark.sql.catalyst.plans.logical.SubqueryAlias;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
-import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.connector.catalog.Changelog;
 import org.apache.spark.sql.connector.catalog.ChangelogContext;
 import org.apache.spark.sql.execution.datasources.v2.ChangelogTable;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.internal.SQLConf;
-import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructField;
 import scala.Option;
 import scala.collection.immutable.Seq;
 
@@ -256,7 +251,7 @@ final class QueryAnalysis {
         SQLConf.withExistingConf(
             settings,
             () ->
-                viewColumns(
+                StoredViewColumns.select(
                     name, view, inner.analyze(new SparkParser(query, parameters::slot).query())));
     if (ViewText.mysql(view).isEmpty()) {
       SparkSqlViews.mark(rows);
@@ -264,63 +259,5 @@ final class QueryAnalysis {
       SparkSqlViews.exempt(rows);
     }
     return rows;
-  }
-
-  /**
-   * Rejects a view of a Spark application whose result depends on how Spark shows MySQL's types.
-   */
-  private static void requireSameAsInSpark(
-      TableName name, ViewDefinition view, MappedColumnUses uses) {
-    if (ViewConditions.of(view).isEmpty() && !uses.unsafe().isEmpty()) {
-      MappedColumnUses.Source source = uses.unsafe().iterator().next();
-      throw SqlError.UNSUPPORTED.exception(
-          "View %s was created in Spark, and computes with column '%s' of %s, for which Spark sees other values. Read it in Spark, or re-create it through the SQL server.",
-          name, source.column().name(), source.table());
-    }
-  }
-
-  /** Selects, names and converts the columns that the view had when it was created. */
-  private static LogicalPlan viewColumns(TableName name, ViewDefinition view, LogicalPlan query) {
-    MappedColumnUses uses = new MappedColumnUses(query);
-    requireSameAsInSpark(name, view, uses);
-    String mode = view.schemaMode().orElse("");
-    if (view.queryColumns().isEmpty() || mode.equals("EVOLUTION")) {
-      return new Project(seq(new ArrayList<>(list(query.output()))), query);
-    }
-    StructField[] declared = ViewText.columns(view).fields();
-    List<Attribute> unused = new ArrayList<>(list(query.output()));
-    List<NamedExpression> columns = new ArrayList<>();
-    for (int i = 0; i < declared.length; i++) {
-      String wanted = view.queryColumns().get(i);
-      DataType type = CharVarcharUtils.replaceCharVarcharWithString(declared[i].dataType());
-      Attribute column =
-          unused.stream()
-              .filter(each -> each.name().equalsIgnoreCase(wanted))
-              .findFirst()
-              .orElse(null);
-      boolean keepsType =
-          column != null
-              && (mode.equals("TYPE EVOLUTION")
-                  // Spark has recorded the type to which it maps the column.
-                  || uses.sourceOf(column).isPresent()
-                  // Spark has recorded a collation that the server applies itself.
-                  || (CollationCalls.isBinaryString(column.dataType())
-                      && CollationCalls.ofSparkType(type).isPresent())
-                  || DataType.equalsIgnoreNullability(column.dataType(), type));
-      if (!keepsType
-          && (column == null
-              || !(mode.equals("BINDING")
-                  ? Cast.canUpCast(column.dataType(), type)
-                  : Cast.canAnsiCast(column.dataType(), type)))) {
-        throw SqlError.UNKNOWN_COLUMN.exception(
-            "The query of view %s no longer returns column '%s' as %s. Re-create the view.",
-            name, wanted, type.sql());
-      }
-      unused.remove(column);
-      Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
-      columns.add(
-          PlanTrees.alias(keepsType ? column : new Cast(column, type, zone), declared[i].name()));
-    }
-    return new Project(seq(columns), query);
   }
 }

@@ -1,10 +1,16 @@
 package io.arrowraft.sql.optimize;
 
+import io.arrowraft.client.options.LockWaitPolicy;
+import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.TableSchema;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 
 /**
  * The plan of a query. Its leaves are {@code DataSourceV2Relation}s, and its parameters are {@code
@@ -30,6 +36,26 @@ public record QueryPlan(
 
   /** Returns the optimized plan without its locks, or empty if its result depends on chance. */
   public Optional<LogicalPlan> withoutLocks() {
-    return optimized.deterministic() ? LockedRelations.withoutLocks(optimized) : Optional.empty();
+    return optimized.deterministic() ? removeLocks(optimized) : Optional.empty();
+  }
+
+  /** Returns a plan that locks nothing, or empty if the plan skips locked rows. */
+  private static Optional<LogicalPlan> removeLocks(LogicalPlan plan) {
+    List<LockWaitPolicy> removed = new ArrayList<>();
+    LogicalPlan unlocked =
+        PlanTrees.transform(
+            plan,
+            node -> {
+              if (node instanceof DataSourceV2Relation relation
+                  && relation.table() instanceof SqlTable table
+                  && table.lock().isPresent()) {
+                removed.add(table.lock().get());
+                return Trees.copy(node, Map.of("table", old -> SqlTable.of(table.tableSchema())));
+              }
+              return node;
+            });
+    return removed.stream().anyMatch(LockWaitPolicy::skipLocked)
+        ? Optional.empty()
+        : Optional.of(unlocked);
   }
 }
