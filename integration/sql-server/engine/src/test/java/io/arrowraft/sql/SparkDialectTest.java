@@ -1,8 +1,10 @@
 package io.arrowraft.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
@@ -85,5 +87,82 @@ class SparkDialectTest {
     assertThat(sql.rows("SELECT * FROM u ORDER BY a")).containsExactly("1|10", "3|5");
     sql.run("DELETE FROM u");
     assertThat(sql.rows("SELECT * FROM u")).isEmpty();
+  }
+
+  @Test
+  void rejectsTheDdlOfMySql() {
+    for (String statement :
+        List.of(
+            "CREATE TABLE c (p INT, FOREIGN KEY (p) REFERENCES t (id) ON DELETE CASCADE)",
+            "CREATE DATABASE d CHARACTER SET utf8mb4",
+            "CREATE SQL SECURITY INVOKER VIEW v AS SELECT 1",
+            "DROP TABLE t, u",
+            "RENAME TABLE t TO u",
+            "TRUNCATE t")) {
+      sql.fails(SqlError.SYNTAX, statement);
+    }
+  }
+
+  @Test
+  void rejectsDdlThatNeedsASparkApplication() {
+    for (String statement :
+        List.of(
+            "CREATE TEMPORARY VIEW v AS SELECT 1",
+            "CREATE FUNCTION f AS 'a.B'",
+            "CREATE DATABASE d LOCATION '/d'",
+            "CREATE TABLE u LIKE t LOCATION '/u'")) {
+      sql.fails(SqlError.UNSUPPORTED, statement);
+    }
+  }
+
+  @Test
+  void acceptsAForeignKeyOnlyIfItIsDeclaredAsNotEnforced() {
+    sql.fails(SqlError.UNSUPPORTED, "CREATE TABLE c (p INT, FOREIGN KEY (p) REFERENCES t (id))");
+    sql.fails(SqlError.UNSUPPORTED, "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES t (id)");
+    sql.run(
+        "CREATE TABLE c (p INT, FOREIGN KEY (p) REFERENCES t (id) NOT ENFORCED)",
+        "INSERT INTO c VALUES (99)");
+  }
+
+  @Test
+  void dropsANamespaceWithTablesOnlyWithCascade() {
+    String name = sql.namespace() + "_other";
+    sql.run(
+        "CREATE NAMESPACE " + name + " COMMENT 'old' WITH PROPERTIES (team = 'a')",
+        "ALTER NAMESPACE " + name + " UNSET PROPERTIES (team)",
+        "COMMENT ON NAMESPACE " + name + " IS 'new'",
+        "CREATE TABLE " + name + ".u LIKE t");
+    assertThat(sql.rows("DESCRIBE NAMESPACE EXTENDED " + name).toString())
+        .contains("new")
+        .doesNotContain("team");
+    assertThatThrownBy(() -> sql.session().execute("DROP NAMESPACE " + name))
+        .isInstanceOf(SqlException.class);
+    sql.run("DROP NAMESPACE " + name + " CASCADE", "DROP NAMESPACE IF EXISTS " + name);
+  }
+
+  @Test
+  void altersAndDropsAView() {
+    sql.run(
+        "CREATE VIEW v WITH SCHEMA BINDING AS SELECT 1 AS a",
+        "ALTER VIEW v AS SELECT '😀' AS s, max(n) AS a FROM t",
+        "ALTER VIEW v WITH SCHEMA TYPE EVOLUTION",
+        "ALTER VIEW v SET TBLPROPERTIES ('team' = 'a')",
+        "ALTER VIEW v RENAME TO `w`");
+    assertThat(sql.rows("SELECT * FROM w")).containsExactly("😀|10");
+    assertThat(sql.rows("SHOW CREATE TABLE w").get(0)).contains("'team' = 'a'");
+    sql.run("DROP VIEW w");
+    sql.fails(SqlError.UNKNOWN_TABLE, "SELECT * FROM w");
+  }
+
+  @Test
+  void copiesAnalyzesAndTruncatesATable() {
+    sql.run(
+        "CREATE TABLE u AS WITH w AS (SELECT n FROM t) SELECT * FROM w",
+        "CREATE INDEX by_n ON u (n)",
+        "DROP INDEX by_n ON u",
+        "ANALYZE TABLE u COMPUTE STATISTICS FOR COLUMNS n",
+        "TRUNCATE TABLE t");
+    assertThat(sql.rows("CALL system.indexes(table => 'u')")).isEmpty();
+    assertThat(sql.rows("SELECT n FROM t UNION ALL SELECT sum(n) FROM u")).containsExactly("17");
   }
 }

@@ -5,13 +5,10 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.catalog.view.ViewDefinition;
-import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
-import io.arrowraft.spark.planner.ddl.ViewConditions;
-import io.arrowraft.spark.planner.options.NativeTypes;
 import io.arrowraft.spark.planner.table.TimeTravel;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.StoredRelation;

@@ -71,15 +71,22 @@ class QuerySyntaxTest {
     String cases =
         """
         SELECT * FROM (SELECT id > 2 AS big FROM t) d WHERE (big) ==> true
-        SELECT count(*) FROM t WHERE (false) ==> 0
-        SELECT count(*) FROM t HAVING (false) ==>
         SELECT * FROM t WHERE ==> SYNTAX
         SELECT * FROM t WHERE LIMIT 1 ==> SYNTAX
         SELECT * FROM t ORDER ==> SYNTAX
         SELECT * FROM (t JOIN k) GROUP ==> SYNTAX
         """;
     mysql.check(cases);
-    mysql.check("SELECT id FROM t WHERE (g) ORDER BY id ==> 1;2");
+    mysql.check(
+        """
+        SELECT count(*) FROM t WHERE (false) ==> 0
+        SELECT count(*) FROM t HAVING (false) ==>
+        """);
+    spark.check(
+        """
+        SELECT count(*) FROM t WHERE (false) ==> SYNTAX
+        SELECT count(*) FROM t HAVING (false) ==> SYNTAX
+        """);
     spark.check(cases + "SELECT * FROM (SELECT id > 2 AS big FROM t) WHERE (big) ==> SYNTAX");
   }
 

@@ -11,7 +11,6 @@ import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.optimize.BoundStatement;
 import io.arrowraft.sql.optimize.QueryPlan;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.parser.tree.ddl.CreateMode;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.UpdateResult;
@@ -21,7 +20,6 @@ import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -30,26 +28,6 @@ import org.apache.spark.sql.types.StructField;
 
 /** Runs {@code CREATE TABLE ... AS SELECT} atomically. */
 record CreateAsSelect(SchemaExecutor schemas, SqlText query) {
-
-  private static final Set<String> QUERY_STARTS =
-      Set.of("SELECT", "WITH", "VALUES", "FROM", "TABLE");
-
-  /** Returns the position of the query in {@code CREATE TABLE}, or -1 if there is none. */
-  static int startOfQuery(SqlText text) {
-    List<Token> tokens = text.tokens();
-    for (int at = 2; at < tokens.size(); at++) {
-      int first = at;
-      while (text.token(first).is("(")) {
-        first++;
-      }
-      if (text.token(first).is("SELECT")
-          || (text.token(at - 1).is("AS") && QUERY_STARTS.contains(text.keyword(first)))) {
-        return at;
-      }
-      at = tokens.get(at).is("(") ? SqlText.closing(tokens, at) : at;
-    }
-    return -1;
-  }
 
   /** Creates the table that {@code define} returns for its name and the query. */
   UpdateResult run(

@@ -45,10 +45,10 @@ public final class DdlCommands {
     if (text.keyword(0).equals("XA")) {
       throw SqlError.UNSUPPORTED.exception(
           "XA transactions are not supported. Use BEGIN and COMMIT.");
+    } else if (text.dialect() == Dialect.SPARK) {
+      return SparkDdl.parse(text).map(statement -> commandOf(statement, /* writesRows= */ false));
     } else if (!MySqlParser.isDdl(text)) {
       return Optional.empty();
-    } else if (text.dialect() == Dialect.SPARK) {
-      return Optional.of(commandOf(SparkStatements.parse(text), /* writesRows= */ false));
     }
     return Optional.of(command((DdlStatement) MySqlParser.parse(text)));
   }

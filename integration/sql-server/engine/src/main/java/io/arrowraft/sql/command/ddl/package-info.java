@@ -12,7 +12,7 @@
  *   <li>{@code MySqlStatements} parses MySQL's syntax to {@code ElementSpec}s. {@code NewTable},
  *       {@code MySqlAlteration} and {@code ColumnAlteration} translate them, and {@code
  *       StoredValues} their expressions.
- *   <li>{@code SparkStatements} uses Catalyst's parser and analyzer.
+ *   <li>{@code SparkDdl} uses Catalyst's parser and analyzer.
  *   <li>{@code TableChanges} collects and validates the changes of a statement.
  *   <li>{@code SchemaExecutor} applies them, with {@code ForeignKeyDefinitions} and {@code
  *       TableCopy}.

@@ -2,6 +2,7 @@ package io.arrowraft.sql.expression.limit;
 
 import io.arrowraft.sql.error.SqlError;
 import java.util.List;
+import java.util.function.Function;
 import org.antlr.v4.runtime.ParserRuleContext;
 import org.apache.spark.sql.catalyst.expressions.BaseGroupingSets;
 import org.apache.spark.sql.catalyst.expressions.Cube;
@@ -13,8 +14,10 @@ import org.apache.spark.sql.catalyst.parser.SqlBaseParser.GroupingAnalyticsConte
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.InlineTableContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.PredicateContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.PredicatedContext;
+import org.apache.spark.sql.catalyst.parser.SqlBaseParser.SingleStatementContext;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.internal.SQLConf;
+import scala.Option;
 
 /** Catalyst's parser, without the ways in which it would match a pattern while it parses. */
 public final class LimitedParser extends AbstractSqlParser {
@@ -34,6 +37,19 @@ public final class LimitedParser extends AbstractSqlParser {
   @Override
   public AstBuilder astBuilder() {
     return builder;
+  }
+
+  /**
+   * Parses one statement, and converts its parse tree. The conversion must have no side effects,
+   * because it can be retried.
+   */
+  public <T> T parseStatement(String sql, Function<SingleStatementContext, T> conversion) {
+    return parse(
+        sql,
+        parser -> {
+          SingleStatementContext tree = parser.singleStatement();
+          return withErrorHandling(tree, Option.apply(sql), () -> conversion.apply(tree));
+        });
   }
 
   /** Fails if the items of a {@code GROUP BY} expand to too many grouping sets. */

@@ -14,13 +14,9 @@ import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.limit.LimitedParser;
 import io.arrowraft.sql.expression.mysql.DialectRules;
-import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.parser.tree.ddl.CreateMode;
-import io.arrowraft.sql.parser.tree.ddl.DdlStatement;
-import io.arrowraft.sql.parser.tree.ddl.DropDatabase;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
@@ -42,6 +38,7 @@ import org.apache.spark.sql.catalyst.analysis.UnresolvedTable;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedTableOrView;
 import org.apache.spark.sql.catalyst.expressions.CheckConstraint;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.ForeignKeyConstraint;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.optimizer.ComputeCurrentTime;
@@ -71,10 +68,10 @@ import org.apache.spark.sql.types.StructField;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Parses Spark's statements about tables. The executor resolves the table's name, Catalyst resolves
- * the rest, and the connector translates the result.
+ * Runs Spark's statements that define or alter a table. The executor resolves the table's name,
+ * Catalyst resolves the rest, and the connector translates the result.
  */
-final class SparkStatements {
+final class SparkTableStatements {
   private static final Set<String> FUNCTIONS =
       Trees.list(DialectRules.of(Dialect.SPARK).functions().listFunction()).stream()
           .map(FunctionIdentifier::funcName)
@@ -84,49 +81,22 @@ final class SparkStatements {
   private final LogicalPlan parsed;
   private final List<String> name;
 
-  private SparkStatements(SqlText text, LogicalPlan parsed) {
+  private SparkTableStatements(SqlText text, LogicalPlan parsed) {
     this.text = text;
     this.parsed = parsed;
     this.name = nameOf(parsed.collectLeaves().head());
   }
 
-  static SchemaStatement parse(SqlText text) {
-    if (definesTable(text)) {
-      return parseTable(text);
-    }
-    DdlStatement shared = (DdlStatement) MySqlParser.parse(text);
-    if (shared instanceof DropDatabase drop
-        && !text.keyword(text.tokens().size() - 1).equals("CASCADE")) {
-      shared = new DropDatabase(drop.name(), drop.ifExists(), DropDatabase.Behavior.RESTRICT);
-    }
-    return MySqlStatements.of(shared);
-  }
-
-  /** The other statements have the same syntax in both dialects. */
-  private static boolean definesTable(SqlText text) {
-    TokenCursor in = new TokenCursor(text);
-    boolean defines = !in.acceptAny("CREATE", "REPLACE", "ALTER").isEmpty();
-    in.accept("OR", "REPLACE");
-    in.acceptAny("EXTERNAL", "TEMPORARY");
-    if (!defines || in.acceptAny("TABLE", "INDEX").isEmpty()) {
-      return false;
-    }
-    in.accept("IF", "NOT", "EXISTS");
-    in.qualifiedName();
-    return !in.at("LIKE") && !in.at("DROP", "PARTITION");
-  }
-
-  private static SchemaStatement parseTable(SqlText text) {
-    boolean creates = text.keyword(0).equals("CREATE") || text.keyword(0).equals("REPLACE");
-    int query = creates ? CreateAsSelect.startOfQuery(text) : -1;
-    SqlText head = query < 0 ? text : text.range(0, query);
-
-    // The planner reads the query.
-    String sql = head.source() + (query < 0 ? "" : " SELECT 1");
-    LogicalPlan parsed = new LimitedParser().parsePlan(sql);
-    Trees.list(parsed.expressions()).forEach(SparkStatements::check);
+  /**
+   * Returns the executable form of a parsed statement.
+   *
+   * @param query the query of {@code CREATE TABLE ... AS SELECT}, which the planner reads
+   */
+  static SchemaStatement of(SqlText text, LogicalPlan parsed, Optional<SqlText> query) {
+    Trees.list(parsed.expressions()).forEach(SparkTableStatements::check);
     Trees.list(parsed.expressions()).forEach(StoredConstants::check);
-    return new SparkStatements(text, parsed).statement(query);
+    Trees.list(parsed.expressions()).forEach(SparkTableStatements::checkForeignKeys);
+    return new SparkTableStatements(text, parsed).statement(query);
   }
 
   /** The connector analyzes stored expressions with all of Spark's functions and their meanings. */
@@ -147,7 +117,22 @@ final class SparkStatements {
       throw DdlCommands.unsupported(
           "The expression " + (function.isEmpty() ? node.prettyName() : function));
     }
-    Trees.list(node.children()).forEach(SparkStatements::check);
+    Trees.list(node.children()).forEach(SparkTableStatements::check);
+  }
+
+  /**
+   * Requires {@code NOT ENFORCED} on a foreign key. It is Spark's default, but the same clause is
+   * enforced in MySQL's dialect, so a client in the wrong dialect would lose the checks without
+   * noticing.
+   */
+  private static void checkForeignKeys(Expression clause) {
+    if (clause.exists(
+        node ->
+            node instanceof ForeignKeyConstraint key
+                && key.userProvidedCharacteristic().enforced().isEmpty())) {
+      throw SqlError.UNSUPPORTED.exception(
+          "Spark's dialect cannot declare an enforced foreign key. Add NOT ENFORCED, or run SET arrowraft_dialect = 'mysql'.");
+    }
   }
 
   private List<String> nameOf(LogicalPlan leaf) {
@@ -163,10 +148,10 @@ final class SparkStatements {
     if (leaf instanceof UnresolvedRelation table) {
       return Trees.list(table.multipartIdentifier());
     }
-    throw unsupported();
+    throw unsupported(text);
   }
 
-  private SchemaStatement statement(int query) {
+  private SchemaStatement statement(Optional<SqlText> query) {
     if (parsed instanceof V2CreateTablePlan) {
       return create(query);
     }
@@ -196,10 +181,10 @@ final class SparkStatements {
       TableChange change = TableChange.setProperty(TableSchema.COMMENT, comment.comment());
       return SchemaStatement.of(schemas -> schemas.alter(name, table -> table.apply(change)));
     }
-    throw unsupported();
+    throw unsupported(text);
   }
 
-  private SchemaStatement create(int query) {
+  private SchemaStatement create(Optional<SqlText> query) {
     CreateMode mode =
         Trees.field(parsed, "orCreate")
             .map(orCreate -> CreateMode.replacing(orCreate.equals(true)))
@@ -212,12 +197,12 @@ final class SparkStatements {
       throw SqlError.UNSUPPORTED.exception(
           "LOCATION, EXTERNAL and file formats are not supported, because all tables are stored in the cluster.");
     }
-    if (query < 0) {
+    if (query.isEmpty()) {
       return SchemaStatement.of(
           schemas -> schemas.create(name, mode, target -> definition(target, parsed, schemas)));
     }
     return schemas ->
-        new CreateAsSelect(schemas, text.from(query))
+        new CreateAsSelect(schemas, query.get())
             .run(
                 name,
                 mode,
@@ -327,7 +312,7 @@ final class SparkStatements {
     return ConstantFolding.apply(ComputeCurrentTime.apply(ReplaceExpressions.apply(plan)));
   }
 
-  private SqlException unsupported() {
+  static SqlException unsupported(SqlText text) {
     return DdlCommands.unsupported("The statement \"" + text + '"');
   }
 }
