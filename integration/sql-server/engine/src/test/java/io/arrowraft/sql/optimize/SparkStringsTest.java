@@ -3,9 +3,8 @@ package io.arrowraft.sql.optimize;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.parser.text.Quotations;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
-import io.arrowraft.sql.parser.text.TokenCursor;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -56,9 +55,11 @@ class SparkStringsTest {
               .ints(random.nextInt(12), 0, PIECES.size())
               .mapToObj(PIECES::get)
               .collect(Collectors.joining("", "'", "'"));
-      Token string = new TokenCursor(SqlText.parse(sql, Dialect.SPARK)).next();
-      assertThat(spark.parseExpression(sql).eval(null)).as(sql).hasToString(string.text());
-      assertThat(spark.parseExpression(string.sql()).eval(null)).as(sql).hasToString(string.text());
+      String value = Quotations.stringsIn(SqlText.parse(sql, Dialect.SPARK)).get(0);
+      assertThat(spark.parseExpression(sql).eval(null)).as(sql).hasToString(value);
+      assertThat(spark.parseExpression(Quotations.string(value)).eval(null))
+          .as(sql)
+          .hasToString(value);
     }
   }
 }

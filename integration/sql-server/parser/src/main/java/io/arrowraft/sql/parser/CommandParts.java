@@ -27,7 +27,7 @@ final class CommandParts {
             ? Optional.of(new QueryParser(in).values().expression())
             : sparkExpression(in);
     return new EmbeddedExpression(
-        tree, in.text().range(start, in.position()), firstPlaceholder(in, start));
+        tree, in.textBetween(start, in.position()), firstPlaceholder(in, start));
   }
 
   /** Skips an expression of Spark's grammar, and returns its tree if it is a plain literal. */

@@ -196,7 +196,7 @@ final class DdlReader {
 
   /** Returns the text from a position up to the cursor. */
   SqlText textFrom(int start) {
-    return in.text().range(start, in.position());
+    return in.textBetween(start, in.position());
   }
 
   /**

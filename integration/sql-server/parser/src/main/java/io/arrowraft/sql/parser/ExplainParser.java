@@ -35,7 +35,7 @@ final class ExplainParser {
       in.seek(start);
       return describeObject(in);
     }
-    SqlText explained = in.text().from(in.position());
+    SqlText explained = in.textBetween(in.position(), in.text().tokenCount());
     in.rest();
     return new ExplainStatement(explained, analyze);
   }

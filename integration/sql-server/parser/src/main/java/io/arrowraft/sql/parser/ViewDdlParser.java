@@ -98,7 +98,7 @@ final class ViewDdlParser {
       in.next();
       end = in.position();
     }
-    return in.text().range(start, end).in(queryDialect);
+    return in.textBetween(start, end).in(queryDialect);
   }
 
   /** The clause restricts writes, which no view accepts. */

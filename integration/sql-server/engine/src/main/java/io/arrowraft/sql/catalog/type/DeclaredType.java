@@ -1,8 +1,8 @@
 package io.arrowraft.sql.catalog.type;
 
 import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.sql.parser.text.Quotations;
 import io.arrowraft.sql.parser.text.SqlText;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.MySqlType;
 import io.arrowraft.table.TableConstraint;
@@ -213,7 +213,7 @@ public record DeclaredType(
    * if one is needed.
    */
   public Optional<String> rangeCheck(String column) {
-    String value = Token.quoteName(column);
+    String value = Quotations.name(column);
     int bits = bits();
     boolean natural = unsigned || (name.equals("bit") && bits > 1);
     if (isFloating() && scale() != null) {
@@ -249,7 +249,7 @@ public record DeclaredType(
                     .append("(?:")
                     .append(member.replaceAll("\\p{Punct}", "\\\\$0"))
                     .append(",)?"));
-    return Token.of(Token.Kind.STRING, pattern + ")$").sql();
+    return Quotations.string(pattern + ")$");
   }
 
   /**
@@ -304,10 +304,7 @@ public record DeclaredType(
 
   /** Returns the values that an ENUM or a SET declares. */
   public List<String> members() {
-    return SqlText.parse(String.join(",", arguments)).tokens().stream()
-        .filter(token -> token.kind() == Token.Kind.STRING)
-        .map(Token::text)
-        .toList();
+    return Quotations.stringsIn(SqlText.parse(String.join(",", arguments)));
   }
 
   /** Returns whether the type can be unsigned. */

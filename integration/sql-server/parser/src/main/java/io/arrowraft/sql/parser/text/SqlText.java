@@ -168,11 +168,6 @@ public final class SqlText {
     return at(tokens, position);
   }
 
-  /** Returns a cursor before the first token. */
-  public TokenCursor cursor() {
-    return new TokenCursor(this, tokens);
-  }
-
   /** Returns the token at a position in upper case if it is an unquoted word, or else "". */
   public String keyword(int position) {
     Token token = token(position);
@@ -250,7 +245,7 @@ public final class SqlText {
   }
 
   /** Returns whether {@code FOR UPDATE} or one of its variants starts at a position. */
-  public static boolean startsLockingClause(List<Token> tokens, int position) {
+  private static boolean startsLockingClause(List<Token> tokens, int position) {
     Token next = at(tokens, position + 1);
     return at(tokens, position).is("FOR")
         ? (next.is("UPDATE") || next.is("SHARE")) && !at(tokens, position + 2).is("IN")
@@ -258,7 +253,7 @@ public final class SqlText {
   }
 
   /** Returns the token at a position, or {@link Token#END} if there is none. */
-  public static Token at(List<Token> tokens, int position) {
+  static Token at(List<Token> tokens, int position) {
     return position >= 0 && position < tokens.size() ? tokens.get(position) : Token.END;
   }
 
@@ -275,7 +270,7 @@ public final class SqlText {
   }
 
   /** Joins tokens to text without comments, in which literals have a standard form. */
-  public static String join(List<Token> tokens) {
+  static String join(List<Token> tokens) {
     StringJoiner text = new StringJoiner(" ");
     tokens.forEach(token -> text.add(token.sql()));
     return text.toString();
@@ -314,17 +309,5 @@ public final class SqlText {
   @Override
   public String toString() {
     return source;
-  }
-
-  /**
-   * Returns whether a clause such as {@code WHERE (active)} starts at a position. After a table,
-   * Spark's parser reads it as an alias with one column, unless its parentheses are doubled.
-   */
-  public static boolean resemblesAlias(List<Token> tokens, int position) {
-    Token keyword = at(tokens, position);
-    return (keyword.is("WHERE") || keyword.is("HAVING") || keyword.is("QUALIFY"))
-        && at(tokens, position + 1).is("(")
-        && at(tokens, position + 2).isName()
-        && at(tokens, position + 3).is(")");
   }
 }

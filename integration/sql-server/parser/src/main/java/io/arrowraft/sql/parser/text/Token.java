@@ -72,9 +72,9 @@ public record Token(Kind kind, String text, String keyword, int start, int end) 
   /** Returns the token in a form that both Spark's parser and our lexer read correctly. */
   public String sql() {
     return switch (kind) {
-      case WORD -> isPlainWord() ? text : quoteName(text);
-      case QUOTED_NAME -> quoteName(text);
-      case STRING -> "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
+      case WORD -> isPlainWord() ? text : Quotations.name(text);
+      case QUOTED_NAME -> Quotations.name(text);
+      case STRING -> Quotations.string(text);
       case BINARY -> "X'" + text + "'";
       case PLACEHOLDER, PARAMETER -> "?";
       case NUMBER, VARIABLE, SYMBOL, END -> text;

@@ -20,13 +20,13 @@ public final class TokenCursor {
 
   /** Creates a cursor before the first token of a statement. */
   public TokenCursor(SqlText text) {
-    this(text, text.tokens());
+    this.text = text;
+    this.tokens = text.tokens();
   }
 
-  /** Creates a cursor over some or all tokens of a statement, which may have been rewritten. */
-  public TokenCursor(SqlText text, List<Token> tokens) {
-    this.text = text;
-    this.tokens = tokens;
+  /** Returns the tokens from one position to before another as a statement of their own. */
+  public SqlText textBetween(int start, int end) {
+    return text.range(start, end);
   }
 
   /** Returns whether the statement must be parsed with an option. */

@@ -103,7 +103,7 @@ class SqlTextTest {
 
   @Test
   void cursorReportsThePositionOfAnError() {
-    TokenCursor cursor = SqlText.parse("kill a.`b` -5\nsoon").cursor();
+    TokenCursor cursor = new TokenCursor(SqlText.parse("kill a.`b` -5\nsoon"));
     cursor.expect("KILL");
     assertThat(cursor.qualifiedName()).containsExactly("a", "b");
     assertThat(cursor.integer()).isEqualTo(-5);
