@@ -3,6 +3,7 @@ package io.arrowraft.sql.command.control;
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.command.BinlogStatement;
 import io.arrowraft.sql.result.StatementResult;

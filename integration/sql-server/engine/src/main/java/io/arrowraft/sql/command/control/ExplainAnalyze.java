@@ -3,6 +3,7 @@ package io.arrowraft.sql.command.control;
 import io.arrowraft.coprocessor.engine.QueryProfile;
 import io.arrowraft.coprocessor.engine.QueryProfile.Actuals;
 import io.arrowraft.kv.txn.PessimisticTransaction;
+import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.execute.local.runtime.QueryRun;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.BoundStatement;

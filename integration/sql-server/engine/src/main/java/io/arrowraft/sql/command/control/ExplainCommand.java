@@ -1,6 +1,7 @@
 package io.arrowraft.sql.command.control;
 
 import io.arrowraft.sql.catalog.metadata.TextResults;
+import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.optimize.BoundStatement;
 import io.arrowraft.sql.parser.text.SqlText;

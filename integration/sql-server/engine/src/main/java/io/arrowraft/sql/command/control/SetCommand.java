@@ -1,5 +1,6 @@
 package io.arrowraft.sql.command.control;
 
+import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.tree.command.SetStatement;
 import io.arrowraft.sql.result.StatementResult;

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.command.control;
 
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.LiteralValue;

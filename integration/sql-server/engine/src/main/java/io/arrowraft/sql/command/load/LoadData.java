@@ -1,8 +1,8 @@
 package io.arrowraft.sql.command.load;
 
-import io.arrowraft.sql.command.control.PlannedStatements;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.parser.tree.command.LoadDataStatement;
 import io.arrowraft.sql.result.StatementResult;
 import io.arrowraft.sql.session.SqlCommand;

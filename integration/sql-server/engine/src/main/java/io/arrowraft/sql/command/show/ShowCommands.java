@@ -2,7 +2,7 @@ package io.arrowraft.sql.command.show;
 
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
 import io.arrowraft.sql.catalog.metadata.SystemTables;
-import io.arrowraft.sql.command.control.PlannedStatements;
+import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;

@@ -1,4 +1,4 @@
-package io.arrowraft.sql.command.control;
+package io.arrowraft.sql.execute;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.route.QueryRouter;
@@ -50,7 +50,8 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
     return execute(bound, context);
   }
 
-  StatementResult execute(BoundStatement bound, StatementContext context) {
+  /** Runs a statement that has already been planned. */
+  public StatementResult execute(BoundStatement bound, StatementContext context) {
     if (bound.plan() instanceof QueryPlan query) {
       return start(query, bound, context);
     } else if (bound.plan() instanceof SessionQuery query) {
@@ -126,7 +127,7 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
   }
 
   /** Returns the lines of {@code EXPLAIN}. */
-  List<String> explain(BoundStatement bound, StatementContext context) {
+  public List<String> explain(BoundStatement bound, StatementContext context) {
     PlannedStatement plan =
         bound.plan() instanceof SessionQuery outer ? outer.rows() : bound.plan();
     return plan instanceof QueryPlan query
@@ -135,7 +136,7 @@ public record PlannedStatements(SqlPlanner planner, QueryRouter queries, WriteEx
   }
 
   /** Returns the value of an expression, as a variable holds it. */
-  SqlValue evaluate(SqlText expression, List<SqlValue> arguments, StatementContext context) {
+  public SqlValue evaluate(SqlText expression, List<SqlValue> arguments, StatementContext context) {
     boolean mysql = expression.dialect() == Dialect.MYSQL;
     // INTO converts the value for a variable. Only the rows of its plan are used.
     SqlText query =
