@@ -1,5 +1,6 @@
 package io.arrowraft.sql.mysql;
 
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.binlog.dump.BinlogDump;
 import io.arrowraft.sql.binlog.dump.DumpRequest;
@@ -189,7 +190,7 @@ final class ConnectionCommands implements AutoCloseable {
   private void listFields(String table) throws IOException {
     statements.freeSession();
     for (ResultColumn column :
-        session.prepare("SELECT * FROM " + Token.quoteName(table)).columns()) {
+        session.prepare("SELECT * FROM " + SqlQuoting.identifier(table)).columns()) {
       responses.column(column).int1(NULL_DEFAULT).end();
     }
     responses.endRows(0);

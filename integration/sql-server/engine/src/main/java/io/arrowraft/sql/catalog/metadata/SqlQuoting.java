@@ -10,7 +10,7 @@ public final class SqlQuoting {
   private SqlQuoting() {}
 
   public static String identifier(String name) {
-    return Token.quoteName(name);
+    return "`" + name.replace("`", "``") + "`";
   }
 
   public static String identifiers(List<String> names) {

@@ -1,5 +1,7 @@
 package io.arrowraft.sql.command.account;
 
+import io.arrowraft.sql.parser.tree.command.AccountName;
+import io.arrowraft.sql.parser.tree.command.SecretString;
 import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.catalog.user.UserAccount.Grant;
 import io.arrowraft.catalog.user.UserAccount.PasswordHash;
@@ -34,9 +36,7 @@ import org.apache.spark.unsafe.types.UTF8String;
 
 /** Implements the statements about users and grants. Each changes all its users or none. */
 final class AccountCommands {
-  /** Stands for the user of the session. No user has this name. */
-  static final String CURRENT_USER = "";
-
+  
   private static final int USERS_MAX = 10_000;
 
   /**
@@ -44,12 +44,7 @@ final class AccountCommands {
    *
    * @param password empty for none
    */
-  record Credentials(String user, String password) {
-    @Override
-    public String toString() {
-      return user;
-    }
-  }
+  record Credentials(AccountName user, SecretString password) {}
 
   /** Prepares a change on the statement's thread, and returns the edit that applies it. */
   @FunctionalInterface
@@ -109,7 +104,7 @@ final class AccountCommands {
     for (Credentials each : all) {
       context.checkCancelled();
       String name = name(each.user(), context.session().user());
-      if (hashes.put(name, authenticator.hash(each.password())) != null) {
+      if (hashes.put(name, authenticator.hash(each.password().plaintext())) != null) {
         throw SqlError.USER_OPERATION_FAILED.exception(
             "User '%s' is listed twice. Remove one of them.", name);
       }
@@ -117,7 +112,7 @@ final class AccountCommands {
     return hashes;
   }
 
-  SqlCommand drop(List<String> dropped, boolean ifExists) {
+  SqlCommand drop(List<AccountName> dropped, boolean ifExists) {
     return administer(
         context -> {
           List<String> names = names(dropped, context);
@@ -126,7 +121,7 @@ final class AccountCommands {
         });
   }
 
-  SqlCommand grant(PrivilegeClause clause, List<String> grantees) {
+  SqlCommand grant(PrivilegeClause clause, List<AccountName> grantees) {
     return administer(
         context -> {
           Set<Grant> added =
@@ -136,7 +131,7 @@ final class AccountCommands {
   }
 
   /** Fails unless each listed privilege was granted on exactly this object. */
-  SqlCommand revoke(PrivilegeClause clause, List<String> grantees) {
+  SqlCommand revoke(PrivilegeClause clause, List<AccountName> grantees) {
     return administer(
         context -> {
           GrantScope written = clause.written(context);
@@ -162,7 +157,7 @@ final class AccountCommands {
         });
   }
 
-  SqlCommand revokeEverything(List<String> grantees) {
+  SqlCommand revokeEverything(List<AccountName> grantees) {
     return administer(
         context -> editGrants(names(grantees, context), (name, grants) -> grants.clear()));
   }
@@ -187,7 +182,7 @@ final class AccountCommands {
     };
   }
 
-  SqlCommand showGrants(String user) {
+  SqlCommand showGrants(AccountName user) {
     return context -> {
       SqlUser viewer = context.session().user();
       if (!isSelf(user, viewer)) {
@@ -288,15 +283,15 @@ final class AccountCommands {
     return user;
   }
 
-  private static boolean isSelf(String user, SqlUser actor) {
+  private static boolean isSelf(AccountName user, SqlUser actor) {
     return name(user, actor).equals(actor.name());
   }
 
-  private static String name(String user, SqlUser actor) {
-    return user.equals(CURRENT_USER) ? actor.name() : user;
+  private static String name(AccountName user, SqlUser actor) {
+    return user instanceof AccountName.Named named ? named.user() : actor.name();
   }
 
-  private static List<String> names(List<String> users, StatementContext context) {
+  private static List<String> names(List<AccountName> users, StatementContext context) {
     return users.stream().map(user -> name(user, context.session().user())).toList();
   }
 }

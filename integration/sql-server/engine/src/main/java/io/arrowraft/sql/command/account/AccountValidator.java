@@ -44,13 +44,13 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
 
   @Override
   public SqlCommand visitDropUser(AccountStatement.DropUser statement) {
-    return commands.drop(userNames(statement.users()), statement.ifExists());
+    return commands.drop(validAccounts(statement.users()), statement.ifExists());
   }
 
   @Override
   public SqlCommand visitGrantPrivileges(AccountStatement.GrantPrivileges statement) {
     PrivilegeClause clause = clause(statement.privileges(), statement.level());
-    List<String> users = userNames(statement.users());
+    List<AccountName> users = validAccounts(statement.users());
     boolean administers =
         statement.level() instanceof PrivilegeLevel.Global && clause.includes(Privilege.ADMIN);
     if (statement.withGrantOption() && !administers) {
@@ -63,17 +63,17 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
   @Override
   public SqlCommand visitRevokePrivileges(AccountStatement.RevokePrivileges statement) {
     return commands.revoke(
-        clause(statement.privileges(), statement.level()), userNames(statement.users()));
+        clause(statement.privileges(), statement.level()), validAccounts(statement.users()));
   }
 
   @Override
   public SqlCommand visitRevokeEverything(AccountStatement.RevokeEverything statement) {
-    return commands.revokeEverything(userNames(statement.users()));
+    return commands.revokeEverything(validAccounts(statement.users()));
   }
 
   @Override
   public SqlCommand visitShowGrants(AccountStatement.ShowGrants statement) {
-    return commands.showGrants(userName(statement.user()));
+    return commands.showGrants(validAccount(statement.user()));
   }
 
   @Override
@@ -88,12 +88,12 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
 
   private static List<Credentials> credentials(List<UserSpecification> users) {
     return users.stream()
-        .map(user -> new Credentials(userName(user.account()), password(user)))
+        .map(user -> new Credentials(validAccount(user.account()), password(user)))
         .toList();
   }
 
   /** Returns the password, or the empty string for none. */
-  private static String password(UserSpecification user) {
+  private static SecretString password(UserSpecification user) {
     if (!user.plugin().orElse(PLUGIN).equalsIgnoreCase(PLUGIN)) {
       throw SqlError.UNSUPPORTED.exception(
           "The only authentication plugin is %s. Omit the WITH clause.", PLUGIN);
@@ -107,16 +107,16 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
       throw SqlError.INVALID_ARGUMENT.exception(
           "A password can have at most %d characters, and no NUL character.", PASSWORD_LENGTH_MAX);
     }
-    return password;
+    return new SecretString(password);
   }
 
-  private static List<String> userNames(List<AccountName> accounts) {
-    return accounts.stream().map(AccountValidator::userName).toList();
+  private static List<AccountName> validAccounts(List<AccountName> accounts) {
+    return accounts.stream().map(AccountValidator::validAccount).toList();
   }
 
-  private static String userName(AccountName account) {
+  private static AccountName validAccount(AccountName account) {
     if (!(account instanceof AccountName.Named named)) {
-      return AccountCommands.CURRENT_USER;
+      return account;
     }
     String name = named.user();
     if (name.isEmpty()
@@ -132,7 +132,7 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
               + " restrict access with a firewall.",
           named.host(), name);
     }
-    return name;
+    return account;
   }
 
   private static PrivilegeClause clause(PrivilegeList list, PrivilegeLevel level) {
@@ -140,17 +140,9 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
         list instanceof PrivilegeList.Listed listed
             ? Optional.of(privileges(listed, level))
             : Optional.empty();
-    if (level instanceof PrivilegeLevel.Table table) {
-      return new PrivilegeClause(
-          privileges,
-          Optional.of(namespace(table.database())),
-          Optional.of(exactName(table.name())));
-    }
-    if (level instanceof PrivilegeLevel.Database database) {
-      return new PrivilegeClause(
-          privileges, Optional.of(namespace(database.name())), Optional.empty());
-    }
-    return new PrivilegeClause(privileges, Optional.empty(), Optional.empty());
+    if (level instanceof PrivilegeLevel.Table table) { table.database().ifPresent(AccountValidator::requireExactName); requireExactName(table.name()); }
+else if (level instanceof PrivilegeLevel.Database database) { database.name().ifPresent(AccountValidator::requireExactName); }
+return new PrivilegeClause(privileges, level);
   }
 
   private static Set<Privilege> privileges(PrivilegeList.Listed listed, PrivilegeLevel level) {
@@ -176,15 +168,10 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
         item.name(), Arrays.toString(Privilege.values()));
   }
 
-  private static String namespace(Optional<String> written) {
-    return written.map(AccountValidator::exactName).orElse(PrivilegeClause.CURRENT_NAMESPACE);
-  }
-
-  private static String exactName(String name) {
+  private static void requireExactName(String name) {
     if (name.isEmpty() || name.contains("%") || name.contains("\\")) {
       throw SqlError.UNSUPPORTED.exception(
           "A grant needs an exact name, not a pattern such as '%s'.", name);
     }
-    return name;
-  }
+    }
 }

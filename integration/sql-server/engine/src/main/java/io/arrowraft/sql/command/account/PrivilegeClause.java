@@ -1,5 +1,6 @@
 package io.arrowraft.sql.command.account;
 
+import io.arrowraft.sql.parser.tree.command.PrivilegeLevel;
 import io.arrowraft.catalog.name.CatalogNames;
 import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.kv.txn.TransactionalReader;
@@ -16,13 +17,8 @@ import java.util.stream.Collectors;
  * The clause {@code privileges ON object} of {@code GRANT} and {@code REVOKE}, as it was written.
  *
  * @param privileges empty for {@code ALL}
- * @param namespace empty for the cluster
- * @param table empty for the cluster or a namespace
  */
-record PrivilegeClause(
-    Optional<Set<Privilege>> privileges, Optional<String> namespace, Optional<String> table) {
-  static final String CURRENT_NAMESPACE = "";
-
+record PrivilegeClause(Optional<Set<Privilege>> privileges, PrivilegeLevel level) {
   boolean includes(Privilege privilege) {
     return privileges.map(listed -> listed.contains(privilege)).orElse(true);
   }
@@ -35,17 +31,16 @@ record PrivilegeClause(
 
   /** Returns the object as it was written, in the session's namespace if it has none. */
   GrantScope written(StatementContext context) {
-    if (namespace.isEmpty()) {
-      return GrantScope.CLUSTER;
-    }
-    Optional<String> space =
-        namespace.get().equals(CURRENT_NAMESPACE) ? context.session().database() : namespace;
-    if (space.isEmpty()) {
-      throw SqlError.NO_DATABASE_SELECTED.exception(
-          "No database is selected. Write the namespace before the table, or run USE.");
-    }
-    TableName validated = new TableName(space.get(), table.orElse("*"));
-    return new GrantScope(validated.namespace(), table.orElse(""));
+    if (level instanceof PrivilegeLevel.Table table) {
+TableName validated = new TableName(orCurrent(table.database(), context), table.name());
+return new GrantScope(validated.namespace(), table.name()); }
+if (level instanceof PrivilegeLevel.Database database) {
+TableName validated = new TableName(orCurrent(database.name(), context), "*");
+return new GrantScope(validated.namespace(), ""); }
+return GrantScope.CLUSTER; }
+
+private static String orCurrent(Optional<String> database, StatementContext context) {
+return database.or(context.session()::database).orElseThrow(() -> SqlError.NO_DATABASE_SELECTED.exception("No database is selected. Write the namespace before the table, or run USE."));
   }
 
   /**
@@ -55,7 +50,7 @@ record PrivilegeClause(
    */
   GrantScope resolve(StatementContext context, boolean tableRequired) {
     GrantScope written = written(context);
-    if (namespace.isEmpty()) {
+    if (level instanceof PrivilegeLevel.Global) {
       return written;
     }
     TransactionalReader catalog = context.await(context.engine().client().snapshot());
@@ -63,10 +58,10 @@ record PrivilegeClause(
     String space =
         unique(CatalogNames.candidates(namespaces, written.namespace()))
             .orElse(written.namespace());
-    if (table.isEmpty()) {
+    if (level instanceof PrivilegeLevel.Database) {
       return new GrantScope(space, "");
     }
-    TableName name = new TableName(space, table.get());
+    TableName name = new TableName(space, written.table());
     Optional<TableName> found = unique(context.await(CatalogNames.spellings(catalog, name)));
     if (found.isEmpty() && tableRequired) {
       throw SqlError.UNKNOWN_TABLE.exception(
