@@ -274,16 +274,19 @@ class SqlSessionTest {
     }
   }
 
-  @Test void rejectsUnsupportedStatementsByNameWithoutCommitting() {
-first.run("BEGIN");
+  @Test
+  void rejectsUnsupportedStatementsByNameWithoutCommitting() {
+    first.run("BEGIN");
 
-assertThat(first.fails(UNSUPPORTED, "CREATE ROLE auditor")).hasMessageStartingWith("CREATE ROLE is not supported.");
-first.fails(UNSUPPORTED, "XA START 'x'");
+    assertThat(first.fails(UNSUPPORTED, "CREATE ROLE auditor"))
+        .startsWith("CREATE ROLE is not supported.");
+    first.fails(UNSUPPORTED, "XA START 'x'");
 
-assertThat(first.session().inTransaction()).isTrue();
-}
+    assertThat(first.session().inTransaction()).isTrue();
+  }
 
-@Test void appliesNoAssignmentOfASetStatementThatFails() {
+  @Test
+  void appliesNoAssignmentOfASetStatementThatFails() {
     first.run("SET @a = 1 + 2, time_zone = '+2:00', sql_select_limit = 1");
     first.fails(INVALID_VARIABLE_VALUE, "SET @a = 5, sql_mode = 'ALLOW_INVALID_DATES'");
     first.fails(UNKNOWN_VARIABLE, "SET @a = 5, no_such = 1");

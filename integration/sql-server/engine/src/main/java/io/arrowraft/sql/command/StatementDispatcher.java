@@ -18,9 +18,9 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.MySqlParser;
+import io.arrowraft.sql.parser.StatementFamily;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.StatementRedaction;
-import io.arrowraft.sql.parser.text.StatementTraits;
 import io.arrowraft.sql.parser.tree.command.AccountStatement;
 import io.arrowraft.sql.parser.tree.command.BinlogStatement;
 import io.arrowraft.sql.parser.tree.command.CommandStatement;
@@ -42,7 +42,6 @@ import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.ClientSession;
 import io.arrowraft.sql.session.SqlCommand;
 import java.util.List;
-import java.util.Optional;
 
 /** Parses the statements of one session, and selects the command for each syntax tree. */
 public final class StatementDispatcher {
@@ -66,17 +65,18 @@ public final class StatementDispatcher {
    * @throws SqlException if a command has a syntax error or is not supported
    */
   public StatementAction dispatch(SqlText text, List<SqlValue> arguments) {
-    if (StatementTraits.startsQueryOrDml(text)) {
-      return PLAN;
-    }
-    Optional<CommandStatement> command = MySqlParser.parseCommand(text);
-    if (command.isPresent()) {
-      return command.get().accept(new CommandSelector(text, arguments));
-    }
-    Optional<SqlCommand> ddl = services.ddl().parse(text);
-    return ddl.isPresent()
-        ? new StatementAction.Run(ddl.get(), StatementDescription.of(text))
-        : PLAN;
+    return switch (StatementFamily.of(text)) {
+      case DATA -> PLAN;
+      case DDL -> new StatementAction.Run(ddlCommand(text), StatementDescription.of(text));
+      case COMMAND -> MySqlParser.parseCommand(text).accept(new CommandSelector(text, arguments));
+    };
+  }
+
+  private SqlCommand ddlCommand(SqlText text) {
+    return switch (text.dialect()) {
+      case MYSQL -> services.ddl().command(MySqlParser.parseDdl(text));
+      case SPARK -> services.ddl().sparkCommand(text);
+    };
   }
 
   /** Enables {@code LOAD DATA LOCAL}. */

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.mysql;
 
-import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.binlog.dump.BinlogDump;
 import io.arrowraft.sql.binlog.dump.DumpRequest;
+import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -14,7 +14,6 @@ import io.arrowraft.sql.mysql.wire.Payload;
 import io.arrowraft.sql.parser.text.SqlScript;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.StatementTraits;
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.Privilege;

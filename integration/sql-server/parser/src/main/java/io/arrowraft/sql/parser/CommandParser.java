@@ -95,13 +95,16 @@ final class CommandParser {
     return text.isEmpty() || findRule(new TokenCursor(text)).isPresent();
   }
 
-  /** Parses a statement that this class {@linkplain #recognizes recognizes}. */
+  /** Parses a statement that matches a rule, or rejects one that only has a password. */
   static CommandStatement parse(SqlText text) {
     if (text.isEmpty()) {
       return new EmptyStatement();
     }
     TokenCursor in = new TokenCursor(text);
-    Rule rule = findRule(in).orElseThrow();
+    Rule rule =
+        findRule(in)
+            .orElseThrow(
+                () -> in.error("IDENTIFIED is allowed only in CREATE USER and ALTER USER"));
     in.seek(rule.consumedWords());
     CommandStatement statement = rule.parser().apply(in);
     if (!(statement instanceof OpaqueStatement)) {

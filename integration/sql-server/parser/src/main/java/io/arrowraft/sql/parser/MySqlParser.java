@@ -4,12 +4,12 @@ import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.TokenCursor;
 import io.arrowraft.sql.parser.tree.Statement;
 import io.arrowraft.sql.parser.tree.command.CommandStatement;
+import io.arrowraft.sql.parser.tree.ddl.DdlStatement;
 import io.arrowraft.sql.parser.tree.ddl.LoggedStatement;
 import io.arrowraft.sql.parser.tree.query.DataStatement;
 import io.arrowraft.sql.parser.tree.query.Expr;
-import java.util.Optional;
 
-/** Parses the statements of MySQL's dialect. It is the only entry point of this package. */
+/** Parses the statements of MySQL's dialect. It is the entry point to all parsers. */
 public final class MySqlParser {
   private MySqlParser() {}
 
@@ -19,15 +19,21 @@ public final class MySqlParser {
    * @throws io.arrowraft.sql.error.SqlException if the statement has a syntax error
    */
   public static Statement parse(SqlText text) {
-    if (CommandParser.recognizes(text)) {
-      return CommandParser.parse(text);
-    }
-    return isDdl(text) ? DdlParser.parse(text) : DataStatementParser.parse(text);
+    return switch (StatementFamily.of(text)) {
+      case DATA -> parseData(text);
+      case DDL -> parseDdl(text);
+      case COMMAND -> parseCommand(text);
+    };
   }
 
-  /** Returns whether a statement starts as DDL does. */
-  public static boolean isDdl(SqlText text) {
-    return DdlParser.isAt(new TokenCursor(text));
+  /** Parses a statement of the family {@link StatementFamily#DDL}. */
+  public static DdlStatement parseDdl(SqlText text) {
+    return DdlParser.parse(text);
+  }
+
+  /** Parses a statement of the family {@link StatementFamily#COMMAND}, in either dialect. */
+  public static CommandStatement parseCommand(SqlText text) {
+    return CommandParser.parse(text);
   }
 
   /**
@@ -36,23 +42,6 @@ public final class MySqlParser {
    */
   public static LoggedStatement parseLogged(SqlText text) {
     return LoggedStatementParser.parse(text);
-  }
-
-  /**
-   * Returns the syntax tree of a command, or empty for any other statement. In Spark's dialect,
-   * only the server commands are recognized, such as {@code COMMIT} and {@code GRANT}.
-   *
-   * @throws io.arrowraft.sql.error.SqlException if the command has a syntax error, or if another
-   *     statement has a password, which Spark's errors and the process list would reveal
-   */
-  public static Optional<CommandStatement> parseCommand(SqlText text) {
-    if (CommandParser.recognizes(text)) {
-      return Optional.of(CommandParser.parse(text));
-    }
-    if (AccountParser.hasPasswordClause(text)) {
-      throw new TokenCursor(text).error("IDENTIFIED is allowed only in CREATE USER and ALTER USER");
-    }
-    return Optional.empty();
   }
 
   /** Parses a query or DML, which may have the parameters of a {@code LiftedStatement}. */

@@ -11,7 +11,6 @@ import io.arrowraft.sql.parser.tree.QualifiedName;
 import io.arrowraft.sql.parser.tree.Statement;
 import io.arrowraft.sql.parser.tree.command.AccountName;
 import io.arrowraft.sql.parser.tree.command.AccountStatement;
-import io.arrowraft.sql.parser.tree.command.CommandStatement;
 import io.arrowraft.sql.parser.tree.command.EmbeddedExpression;
 import io.arrowraft.sql.parser.tree.command.ExplainStatement;
 import io.arrowraft.sql.parser.tree.command.LoadDataStatement;
@@ -43,10 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandParserTest {
   private static Statement parse(String sql) {
     return MySqlParser.parse(SqlText.parse(sql));
-  }
-
-  private static Optional<CommandStatement> parseInSparkDialect(String sql) {
-    return MySqlParser.parseCommand(SqlText.parse(sql, Dialect.SPARK));
   }
 
   private static List<SetItem> setItems(String sql) {
@@ -221,7 +216,7 @@ class CommandParserTest {
         "GRANT ALL ON *.* TO ann IDENTIFIED BY 'hunter2'"
       })
   void reportsSyntaxErrorsWithoutPasswords(String sql) {
-    assertThatThrownBy(() -> MySqlParser.parseCommand(SqlText.parse(sql)))
+    assertThatThrownBy(() -> parse(sql))
         .isInstanceOfSatisfying(
             SqlException.class, failure -> assertThat(failure.error()).isEqualTo(SqlError.SYNTAX))
         .hasMessageNotContaining("hunter2");
@@ -230,7 +225,10 @@ class CommandParserTest {
   @ParameterizedTest
   @ValueSource(strings = {"BEGIN", "KILL 7", "SHOW GRANTS", "SET @a = array(1, 2)[0], @b = 1L"})
   void recognizesServerCommandsInSparkDialect(String sql) {
-    assertThat(parseInSparkDialect(sql)).isPresent();
+    SqlText text = SqlText.parse(sql, Dialect.SPARK);
+
+    assertThat(StatementFamily.of(text)).isEqualTo(StatementFamily.COMMAND);
+    assertThat(MySqlParser.parseCommand(text)).isNotInstanceOf(OpaqueStatement.class);
   }
 
   @ParameterizedTest
@@ -243,6 +241,7 @@ class CommandParserTest {
         "SHOW PARTITIONS t"
       })
   void leavesOtherStatementsOfSparkDialectToSpark(String sql) {
-    assertThat(parseInSparkDialect(sql)).isEmpty();
+    assertThat(StatementFamily.of(SqlText.parse(sql, Dialect.SPARK)))
+        .isNotEqualTo(StatementFamily.COMMAND);
   }
 }

@@ -1,6 +1,5 @@
 package io.arrowraft.sql.catalog.metadata;
 
-import io.arrowraft.sql.parser.text.Token;
 import io.arrowraft.table.TableName;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.command.account;
 
-import io.arrowraft.sql.parser.tree.command.AccountName;
-import io.arrowraft.sql.parser.tree.command.SecretString;
 import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.catalog.user.UserAccount.Grant;
 import io.arrowraft.catalog.user.UserAccount.PasswordHash;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.parser.tree.command.AccountName;
+import io.arrowraft.sql.parser.tree.command.SecretString;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.StatementResult;
@@ -36,7 +36,7 @@ import org.apache.spark.unsafe.types.UTF8String;
 
 /** Implements the statements about users and grants. Each changes all its users or none. */
 final class AccountCommands {
-  
+
   private static final int USERS_MAX = 10_000;
 
   /**

@@ -140,9 +140,13 @@ final class AccountValidator implements AccountStatement.Visitor<SqlCommand> {
         list instanceof PrivilegeList.Listed listed
             ? Optional.of(privileges(listed, level))
             : Optional.empty();
-    if (level instanceof PrivilegeLevel.Table table) { table.database().ifPresent(AccountValidator::requireExactName); requireExactName(table.name()); }
-else if (level instanceof PrivilegeLevel.Database database) { database.name().ifPresent(AccountValidator::requireExactName); }
-return new PrivilegeClause(privileges, level);
+    if (level instanceof PrivilegeLevel.Table table) {
+      table.database().ifPresent(AccountValidator::requireExactName);
+      requireExactName(table.name());
+    } else if (level instanceof PrivilegeLevel.Database database) {
+      database.name().ifPresent(AccountValidator::requireExactName);
+    }
+    return new PrivilegeClause(privileges, level);
   }
 
   private static Set<Privilege> privileges(PrivilegeList.Listed listed, PrivilegeLevel level) {
@@ -173,5 +177,5 @@ return new PrivilegeClause(privileges, level);
       throw SqlError.UNSUPPORTED.exception(
           "A grant needs an exact name, not a pattern such as '%s'.", name);
     }
-    }
+  }
 }

@@ -1,10 +1,10 @@
 package io.arrowraft.sql.command.account;
 
-import io.arrowraft.sql.parser.tree.command.PrivilegeLevel;
 import io.arrowraft.catalog.name.CatalogNames;
 import io.arrowraft.catalog.user.UserAccount;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.parser.tree.command.PrivilegeLevel;
 import io.arrowraft.sql.session.Privilege;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
@@ -32,15 +32,23 @@ record PrivilegeClause(Optional<Set<Privilege>> privileges, PrivilegeLevel level
   /** Returns the object as it was written, in the session's namespace if it has none. */
   GrantScope written(StatementContext context) {
     if (level instanceof PrivilegeLevel.Table table) {
-TableName validated = new TableName(orCurrent(table.database(), context), table.name());
-return new GrantScope(validated.namespace(), table.name()); }
-if (level instanceof PrivilegeLevel.Database database) {
-TableName validated = new TableName(orCurrent(database.name(), context), "*");
-return new GrantScope(validated.namespace(), ""); }
-return GrantScope.CLUSTER; }
+      TableName validated = new TableName(orCurrent(table.database(), context), table.name());
+      return new GrantScope(validated.namespace(), table.name());
+    }
+    if (level instanceof PrivilegeLevel.Database database) {
+      TableName validated = new TableName(orCurrent(database.name(), context), "*");
+      return new GrantScope(validated.namespace(), "");
+    }
+    return GrantScope.CLUSTER;
+  }
 
-private static String orCurrent(Optional<String> database, StatementContext context) {
-return database.or(context.session()::database).orElseThrow(() -> SqlError.NO_DATABASE_SELECTED.exception("No database is selected. Write the namespace before the table, or run USE."));
+  private static String orCurrent(Optional<String> database, StatementContext context) {
+    return database
+        .or(context.session()::database)
+        .orElseThrow(
+            () ->
+                SqlError.NO_DATABASE_SELECTED.exception(
+                    "No database is selected. Write the namespace before the table, or run USE."));
   }
 
   /**

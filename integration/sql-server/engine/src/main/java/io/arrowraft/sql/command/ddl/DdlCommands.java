@@ -5,8 +5,6 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.execute.route.QueryRouter;
 import io.arrowraft.sql.optimize.SqlPlanner;
-import io.arrowraft.sql.parser.MySqlParser;
-import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.ddl.CreateTable;
 import io.arrowraft.sql.parser.tree.ddl.CreateTableLike;
@@ -40,17 +38,9 @@ public final class DdlCommands {
             && like.lifetime() == TableLifetime.TEMPORARY);
   }
 
-  /** Returns the command, or empty if the statement is of another kind. */
-  public Optional<SqlCommand> parse(SqlText text) {
-    if (text.keyword(0).equals("XA")) {
-      throw SqlError.UNSUPPORTED.exception(
-          "XA transactions are not supported. Use BEGIN and COMMIT.");
-    } else if (text.dialect() == Dialect.SPARK) {
-      return SparkDdl.parse(text).map(statement -> commandOf(statement, /* writesRows= */ false));
-    } else if (!MySqlParser.isDdl(text)) {
-      return Optional.empty();
-    }
-    return Optional.of(command((DdlStatement) MySqlParser.parse(text)));
+  /** Returns the command for a statement in Spark's dialect, which Spark's parser reads. */
+  public SqlCommand sparkCommand(SqlText text) {
+    return commandOf(SparkDdl.parse(text), /* writesRows= */ false);
   }
 
   /**

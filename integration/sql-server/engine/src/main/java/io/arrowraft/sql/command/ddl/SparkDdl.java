@@ -7,7 +7,6 @@ import io.arrowraft.sql.parser.text.SparkText;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.ddl.DdlStatement;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.spark.sql.catalyst.parser.AstBuilder;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.QueryContext;
 import org.apache.spark.sql.catalyst.parser.SqlBaseParser.SingleStatementContext;
@@ -19,26 +18,18 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
  * expressions, so it remains a Catalyst plan.
  */
 final class SparkDdl {
-  private static final Set<String> VERBS =
-      Set.of("CREATE", "REPLACE", "ALTER", "DROP", "TRUNCATE", "COMMENT", "ANALYZE", "CALL");
 
   private SparkDdl() {}
 
-  /** Returns the statement, or empty if it is not DDL. */
-  static Optional<SchemaStatement> parse(SqlText text) {
-    boolean showsPartitions =
-        text.keyword(0).equals("SHOW") && text.keyword(1).equals("PARTITIONS");
-    if (!showsPartitions && !VERBS.contains(text.keyword(0))) {
-      return Optional.empty();
-    }
+  /** Parses a statement of the family DDL. */
+  static SchemaStatement parse(SqlText text) {
     if (text.placeholders() > 0) {
       throw SqlError.UNSUPPORTED.exception(
           "A DDL statement cannot have placeholders. Use literals.");
     }
     SparkParser.checkLength(new SparkText(text));
     LimitedParser parser = new LimitedParser();
-    return Optional.of(
-        parser.parseStatement(text.source(), tree -> convert(text, tree, parser.astBuilder())));
+    return parser.parseStatement(text.source(), tree -> convert(text, tree, parser.astBuilder()));
   }
 
   private static SchemaStatement convert(

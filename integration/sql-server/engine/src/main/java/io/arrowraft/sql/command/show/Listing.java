@@ -103,12 +103,13 @@ enum Listing {
   }
 
   /**
- * Creates a listing from {@code information_schema}.
- *
- * @param nameColumn the column that a {@code LIKE} clause tests
- * @param columns the select list, in which {@code %s} stands for a label such as {@code Tables_in_shop}
- */
-Listing(String relation, String nameColumn, String columns) {
+   * Creates a listing from {@code information_schema}.
+   *
+   * @param nameColumn the column that a {@code LIKE} clause tests
+   * @param columns the select list, in which {@code %s} stands for a label such as {@code
+   *     Tables_in_shop}
+   */
+  Listing(String relation, String nameColumn, String columns) {
     this(InformationSchema.NAME, relation, nameColumn, columns);
   }
 
