@@ -195,7 +195,7 @@ final class AlterTableSteps implements AlterAction.Visitor<List<AlterTableSteps.
 
   @Override
   public List<Step> visitChangePartitions(AlterAction.ChangePartitions action) {
-    throw DdlCommands.unsupported("ALTER TABLE ... " + action.operation() + " PARTITION");
+    throw UnsupportedDdl.feature("ALTER TABLE ... " + action.operation() + " PARTITION");
   }
 
   @Override
@@ -212,7 +212,7 @@ final class AlterTableSteps implements AlterAction.Visitor<List<AlterTableSteps.
           IMPORT_TABLESPACE,
           SECONDARY_LOAD,
           SECONDARY_UNLOAD ->
-          throw DdlCommands.unsupported("ALTER TABLE ... " + DdlKeywords.of(action));
+          throw UnsupportedDdl.feature("ALTER TABLE ... " + DdlKeywords.of(action));
     };
   }
 

@@ -20,7 +20,7 @@ import java.util.List;
 record AnalyzeStatement(AnalyzeTables statement) implements SchemaStatement {
   AnalyzeStatement {
     if (statement.target() == AnalyzeTables.Target.HISTOGRAMS) {
-      throw DdlCommands.unsupported("ANALYZE TABLE ... HISTOGRAM");
+      throw UnsupportedDdl.feature("ANALYZE TABLE ... HISTOGRAM");
     }
   }
 

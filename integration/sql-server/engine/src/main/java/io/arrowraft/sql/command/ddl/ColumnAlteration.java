@@ -1,5 +1,8 @@
 package io.arrowraft.sql.command.ddl;
 
+import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
+import io.arrowraft.spark.planner.options.TableProperty;
+import java.util.Map;
 import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.spark.planner.types.SparkTypes;
@@ -67,7 +70,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   private void redefine(ColumnSpec column) {
     TableDefinition.ColumnDefinition translated =
         TableDefinition.ColumnDefinition.of(
-            values().complete(CopyingChanges.column(table(), column).toColumn(1), column));
+            column.complete(definitionOf(table(), column).toColumn(1), values()));
     changes.redefine(table -> CopyingChanges.withColumn(table, translated));
   }
 
@@ -78,11 +81,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     changes.addColumn(
         added -> {
           Column complete =
-              values()
-                  .complete(
-                      column.collated(
-                          added.withType(added.declared(), given.nullable()), inheritedCollation()),
-                      column);
+              column.complete(column.collated(added.withType(added.declared(), given.nullable()), inheritedCollation()), values());
           if (needsZero) {
             Object zero =
                 values().conversion(complete, column.declaredOrClosest()).implicitDefault();
@@ -239,7 +238,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
         !constraintsOn(old).isEmpty()
             || table().columns().stream()
                 .flatMap(each -> each.generator().flatMap(ColumnGenerator::formula).stream())
-                .anyMatch(formula -> uses(formula, old));
+                .anyMatch(formula -> MySqlExpressions.uses(formula, old));
     if (isUsed
         && !SqlTable.valueTypeOf(old)
             .equals(CharVarcharUtils.replaceCharVarcharWithString(wanted.type()))) {
@@ -320,7 +319,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
     Column column = table().column(name).orElseThrow(() -> MySqlAlteration.cannotDrop(name));
     for (TableConstraint constraint : constraintsOn(column)) {
       if (constraint instanceof TableConstraint.Check check
-          && table().columns().stream().filter(each -> uses(check.condition(), each)).count() > 1) {
+          && table().columns().stream().filter(each -> MySqlExpressions.uses(check.condition(), each)).count() > 1) {
         throw SqlError.COLUMN_USED_BY_CHECK.exception(
             "Column %s cannot be dropped, because it is one of several columns of check %s. Drop the check first.",
             name, check.name());
@@ -350,13 +349,10 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   private List<TableConstraint> constraintsOn(Column column) {
     return table().constraints().stream()
         .filter(
-            constraint -> constraint.expressions().stream().anyMatch(each -> uses(each, column)))
+            constraint -> constraint.expressions().stream().anyMatch(each -> MySqlExpressions.uses(each, column)))
         .toList();
   }
 
-  static boolean uses(RowExpression expression, Column column) {
-    return expression.readsAny(List.of(column.id()));
-  }
 
   private TableSchema table() {
     return changes.schema();
@@ -364,5 +360,19 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
 
   private static String[] path(String column) {
     return new String[] {column};
+  }
+
+  /** Translates a column, without its default or generation expression. */
+  private static TableDefinition.ColumnDefinition definitionOf(TableSchema table, ColumnSpec column) {
+    TableDefinition.ColumnDefinition translated =
+        CreateTableTranslator.definition(
+                table.tableName(),
+                new org.apache.spark.sql.connector.catalog.Column[] {NewTable.column(column)},
+                List.of(),
+                Map.of(TableProperty.PRIMARY_KEY.key(), ""))
+            .columns()
+            .get(0);
+    return translated.withType(
+        column.collated(translated.type(), MySqlCollations.ofTable(table.properties())));
   }
 }

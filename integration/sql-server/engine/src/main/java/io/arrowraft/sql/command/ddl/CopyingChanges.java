@@ -105,17 +105,4 @@ final class CopyingChanges {
         table.constraints());
   }
 
-  /** Translates a column, without its default or generation expression. */
-  static ColumnDefinition column(TableSchema table, ElementSpec.ColumnSpec column) {
-    ColumnDefinition translated =
-        CreateTableTranslator.definition(
-                table.tableName(),
-                new org.apache.spark.sql.connector.catalog.Column[] {NewTable.column(column)},
-                List.of(),
-                Map.of(TableProperty.PRIMARY_KEY.key(), ""))
-            .columns()
-            .get(0);
-    return translated.withType(
-        column.collated(translated.type(), MySqlCollations.ofTable(table.properties())));
-  }
 }

@@ -80,9 +80,4 @@ public final class DdlCommands {
     };
   }
 
-  static SqlException unsupported(String subject) {
-    return SqlError.UNSUPPORTED.exception(
-        "%s is not supported. The manual lists the supported clauses under \"Tables and indexes\".",
-        subject);
-  }
 }

@@ -4,7 +4,7 @@ import io.arrowraft.table.TableSchema;
 import java.util.List;
 
 /**
- * The result of {@link DdlCommands#effectOf}.
+ * The result of {@code DdlCommands.effectOf}.
  *
  * @param rewritesRows whether the existing rows are invalid in the new schema, whose columns may
  *     then also have other ids. Otherwise, the rows only lack the entries of new indexes

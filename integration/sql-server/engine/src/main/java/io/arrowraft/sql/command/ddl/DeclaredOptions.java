@@ -104,14 +104,14 @@ final class DeclaredOptions {
     if (option instanceof UnrecognizedClause unrecognized) {
       throw unrecognized.syntaxError();
     } else if (option instanceof SchemaOption.Feature feature) {
-      throw DdlCommands.unsupported("The option " + DdlKeywords.of(feature));
+      throw UnsupportedDdl.feature("The option " + DdlKeywords.of(feature));
     } else if (option instanceof SchemaOption.Encryption encryption && encryption.enabled()) {
-      throw DdlCommands.unsupported("ENCRYPTION");
+      throw UnsupportedDdl.feature("ENCRYPTION");
     } else if (option instanceof SchemaOption.AutoIncrement counter
         && counter.next().compareTo(AUTO_INCREMENT_MAX) > 0) {
-      throw DdlCommands.unsupported("An AUTO_INCREMENT value of more than 18 digits");
+      throw UnsupportedDdl.feature("An AUTO_INCREMENT value of more than 18 digits");
     } else if (option instanceof PartitionScheme scheme && restrictsRows(scheme)) {
-      throw DdlCommands.unsupported("PARTITION BY " + scheme.method());
+      throw UnsupportedDdl.feature("PARTITION BY " + scheme.method());
     } else if (option instanceof SchemaOption.Engine engine) {
       requireSupportedEngine(engine.name());
     }
@@ -126,7 +126,7 @@ final class DeclaredOptions {
   private static void requireSupportedEngine(String name) {
     String engine = name.toUpperCase(Locale.ROOT);
     if (OTHER_ENGINES.contains(engine)) {
-      throw DdlCommands.unsupported("The storage engine " + name);
+      throw UnsupportedDdl.feature("The storage engine " + name);
     } else if (!ENGINES.contains(engine)) {
       throw SqlError.UNKNOWN_ENGINE.exception("Unknown storage engine '%s'", name);
     }

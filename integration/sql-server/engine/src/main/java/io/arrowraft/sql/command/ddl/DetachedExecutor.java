@@ -88,6 +88,6 @@ final class DetachedExecutor extends SchemaExecutor {
   }
 
   private static SqlException needsCatalog() {
-    return DdlCommands.unsupported("A statement that reads rows or other tables");
+    return UnsupportedDdl.feature("A statement that reads rows or other tables");
   }
 }

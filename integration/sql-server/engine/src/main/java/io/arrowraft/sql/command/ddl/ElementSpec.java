@@ -76,7 +76,18 @@ sealed interface ElementSpec {
       return translated.withType(collated(translated.declared(), ofTable), translated.nullable());
     }
 
-    Optional<CheckSpec> rangeCheck() {
+    /** Gives the translated column its default or its generation expression. */
+Column complete(Column translated, StoredValues values) {
+  Optional<Expr> generatedAs = attributes.generatedAs();
+  if (attributes.defaultValue().isPresent() && (attributes.autoIncrement() || generatedAs.isPresent())) {
+    throw StoredValues.invalidDefault(translated.name(), null);
+  } else if (generatedAs.isPresent()) {
+    return values.generatedAs(translated, declaredOrClosest(), generatedAs.get());
+  }
+  return attributes.defaultValue().map(value -> values.withDefault(translated, declaredOrClosest(), value)).orElse(translated);
+}
+
+Optional<CheckSpec> rangeCheck() {
       return declared
           .flatMap(own -> own.rangeCheck(name))
           .map(sql -> new CheckSpec(DeclaredType.rangeCheckName(name), sql));

@@ -126,9 +126,9 @@ final class MySqlElements {
     if (attribute instanceof UnrecognizedClause unrecognized) {
       throw unrecognized.syntaxError();
     } else if (attribute == VisibilityClause.INVISIBLE) {
-      throw DdlCommands.unsupported("An invisible column");
+      throw UnsupportedDdl.feature("An invisible column");
     } else if (attribute instanceof ColumnAttribute.Srid) {
-      throw DdlCommands.unsupported("SRID");
+      throw UnsupportedDdl.feature("SRID");
     } else if (attribute instanceof CharacterSetClause characterSet) {
       DeclaredOptions.warningFor(characterSet).ifPresent(warnings);
     }
@@ -139,9 +139,9 @@ final class MySqlElements {
     if (option instanceof UnrecognizedClause unrecognized) {
       throw unrecognized.syntaxError();
     } else if (option instanceof IndexOption.WithParser) {
-      throw DdlCommands.unsupported("WITH PARSER");
+      throw UnsupportedDdl.feature("WITH PARSER");
     } else if (option == IndexOption.Structure.RTREE) {
-      throw DdlCommands.unsupported("USING RTREE");
+      throw UnsupportedDdl.feature("USING RTREE");
     } else if (option == VisibilityClause.INVISIBLE) {
       warnings.accept("INVISIBLE is ignored: queries can use every index.");
     } else if (option instanceof CommentClause comment && !comment.text().isEmpty()) {
@@ -190,7 +190,7 @@ final class MySqlElements {
                       .filter(IndexDeclaration.ColumnPart::descending)
                       .map(IndexDeclaration.ColumnPart::column)
                       .toList());
-          case FULLTEXT, SPATIAL -> throw DdlCommands.unsupported("A " + index.kind() + " index");
+          case FULLTEXT, SPATIAL -> throw UnsupportedDdl.feature("A " + index.kind() + " index");
         };
     index.options().forEach(this::checkOption);
     return resolved;
@@ -222,7 +222,7 @@ final class MySqlElements {
   private static ForeignKeySpec foreignKey(ForeignKeyDeclaration key) {
     ForeignKeyDeclaration.References parent = key.references();
     if (parent.match() != ForeignKeyDeclaration.Match.SIMPLE) {
-      throw DdlCommands.unsupported("MATCH " + parent.match());
+      throw UnsupportedDdl.feature("MATCH " + parent.match());
     }
     return new ForeignKeySpec(
         key.name(),
@@ -240,7 +240,7 @@ final class MySqlElements {
       case RESTRICT -> TableConstraint.ReferentialAction.RESTRICT;
       case CASCADE -> TableConstraint.ReferentialAction.CASCADE;
       case SET_NULL -> TableConstraint.ReferentialAction.SET_NULL;
-      case SET_DEFAULT -> throw DdlCommands.unsupported("The foreign key action SET DEFAULT");
+      case SET_DEFAULT -> throw UnsupportedDdl.feature("The foreign key action SET DEFAULT");
     };
   }
 }

@@ -48,14 +48,7 @@ final class MySqlExpressions {
     this.to = new StoredConversions(schemas, columns);
   }
 
-  static SqlException unsupported(String what) {
-    return unsupported(what, "The manual lists what it can store under \"Tables and indexes\".");
-  }
 
-  static SqlException unsupported(String what, String remedy) {
-    return SqlError.UNSUPPORTED.exception(
-        "A table cannot store %s with MySQL's meaning. %s", what, remedy);
-  }
 
   static boolean isCurrentTime(Expr value) {
     return value instanceof Expr.Call call && CURRENT_TIME.contains(call.name());
@@ -103,15 +96,15 @@ final class MySqlExpressions {
   RowExpression generated(Expr written, DeclaredType declared) {
     RowExpression value = assigned(written, declared);
     if (target.isFloating() && declared.scale() != null && !type(value).isInteger()) {
-      throw unsupported("the rounding to " + declared.sql(), "Declare the column as a DECIMAL.");
+      throw UnsupportedDdl.expression("the rounding to " + declared.sql(), "Declare the column as a DECIMAL.");
     }
     for (Column source : columns) {
       Integer digits = DeclaredType.of(source).timePrecision();
       if (digits != null
           && declared.timePrecision() != null
           && digits > declared.timePrecision()
-          && ColumnAlteration.uses(value, source)) {
-        throw unsupported(
+          && uses(value, source)) {
+        throw UnsupportedDdl.expression(
             "the rounding to " + declared.sql(),
             "Declare the precision of column " + source.name() + ".");
       }
@@ -130,7 +123,7 @@ final class MySqlExpressions {
       result = written.accept(new StoredOperators(this, to));
     }
     if (result.nodes().count() > NODES_MAX) {
-      throw unsupported("an expression of this size", "Split it into several generated columns.");
+      throw UnsupportedDdl.expression("an expression of this size", "Split it into several generated columns.");
     }
     depth--;
     return result;
@@ -193,5 +186,9 @@ final class MySqlExpressions {
             operator,
             combine(operator, operands.subList(0, half)),
             combine(operator, operands.subList(half, operands.size())));
+  }
+
+  static boolean uses(RowExpression expression, Column column) {
+    return expression.readsAny(List.of(column.id()));
   }
 }

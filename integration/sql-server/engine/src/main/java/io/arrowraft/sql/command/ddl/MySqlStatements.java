@@ -85,7 +85,7 @@ final class MySqlStatements implements DdlStatement.Visitor<SchemaStatement> {
   private static SchemaStatement createAsSelect(
       CreateTable statement, NewTable table, CreateTable.AsSelect select) {
     if (select.onDuplicate() != CreateTable.OnDuplicate.FAIL) {
-      throw DdlCommands.unsupported("CREATE TABLE ... " + select.onDuplicate() + " SELECT");
+      throw UnsupportedDdl.feature("CREATE TABLE ... " + select.onDuplicate() + " SELECT");
     }
     return schemas ->
         new CreateAsSelect(schemas, select.query())
@@ -111,7 +111,7 @@ final class MySqlStatements implements DdlStatement.Visitor<SchemaStatement> {
     if (lifetime == TableLifetime.PERMANENT) {
       return create;
     } else if (mode.replaces()) {
-      throw DdlCommands.unsupported("CREATE OR REPLACE TEMPORARY TABLE");
+      throw UnsupportedDdl.feature("CREATE OR REPLACE TEMPORARY TABLE");
     }
     return TemporaryStatements.of(create);
   }
@@ -196,7 +196,7 @@ final class MySqlStatements implements DdlStatement.Visitor<SchemaStatement> {
 
   @Override
   public SchemaStatement visitStoredProgramDdl(StoredProgramDdl statement) {
-    throw DdlCommands.unsupported(statement.verb() + " " + statement.kind());
+    throw UnsupportedDdl.feature(statement.verb() + " " + statement.kind());
   }
 
   @Override
@@ -204,7 +204,7 @@ final class MySqlStatements implements DdlStatement.Visitor<SchemaStatement> {
     if (statement.kind() == OtherObjectDdl.Kind.TEMPORARY_VIEW) {
       throw SqlError.UNSUPPORTED.exception("Temporary views are not supported. Use a WITH clause.");
     }
-    throw DdlCommands.unsupported(statement.verb() + " " + DdlKeywords.of(statement.kind()));
+    throw UnsupportedDdl.feature(statement.verb() + " " + DdlKeywords.of(statement.kind()));
   }
 
   private DeclaredOptions options(List<SchemaOption> options) {

@@ -47,7 +47,7 @@ final class MySqlTypes {
     } else if (type instanceof ColumnType.SetOf set) {
       return Optional.of(set(distinctMembers(set.members())));
     } else if (type instanceof ColumnType.Spatial spatial) {
-      throw DdlCommands.unsupported("The spatial type " + spatial);
+      throw UnsupportedDdl.feature("The spatial type " + spatial);
     }
     return Optional.empty();
   }

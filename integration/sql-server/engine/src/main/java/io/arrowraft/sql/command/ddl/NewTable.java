@@ -120,8 +120,7 @@ record NewTable(List<ElementSpec> elements, DeclaredOptions options) {
           CopyingChanges.withColumn(
               result,
               TableDefinition.ColumnDefinition.of(
-                  values.complete(
-                      result.columns().get(i).toColumn(1), all(ColumnSpec.class).get(i))));
+                  all(ColumnSpec.class).get(i).complete(result.columns().get(i).toColumn(1), values)));
     }
     return result;
   }

@@ -123,7 +123,7 @@ sealed class SchemaExecutor permits DetachedExecutor {
   BoundStatement plan(SqlText query) {
     BoundStatement bound = planner.plan(requireQuery(query), List.of(), context);
     if (bound.plan() instanceof SessionQuery) {
-      throw DdlCommands.unsupported("INTO or SQL_CALC_FOUND_ROWS in a definition");
+      throw UnsupportedDdl.feature("INTO or SQL_CALC_FOUND_ROWS in a definition");
     }
     return bound;
   }
@@ -151,7 +151,7 @@ sealed class SchemaExecutor permits DetachedExecutor {
     if (!plan.resolved().deterministic()
         || PlanTrees.expressions(plan.optimized()).stream()
             .anyMatch(ParameterSlot.class::isInstance)) {
-      throw MySqlExpressions.unsupported(
+      throw UnsupportedDdl.expression(
           "a function that depends on chance, the time or the session");
     }
     var type = plan.columns().get(0).type();
@@ -361,7 +361,7 @@ sealed class SchemaExecutor permits DetachedExecutor {
     // The new name may have other grants, so the user must be able to read the rows already.
     TableName from = resolve(fromParts, Privilege.ALTER, Privilege.DROP, Privilege.SELECT);
     if (from.isTemporary()) {
-      throw DdlCommands.unsupported("Renaming a temporary table");
+      throw UnsupportedDdl.feature("Renaming a temporary table");
     }
     TableName existing = resolve(toParts, Privilege.CREATE);
     if (catalog().namespace(existing.namespace()).isEmpty()) {

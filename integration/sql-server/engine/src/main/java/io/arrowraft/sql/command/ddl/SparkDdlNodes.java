@@ -252,7 +252,7 @@ final class SparkDdlNodes extends SqlBaseParserBaseVisitor<DdlStatement> {
   public DdlStatement visitCreateTableLike(CreateTableLikeContext node) {
     boolean endsWithSource = node.getStop().equals(node.source.getStop());
     if (!endsWithSource) {
-      throw DdlCommands.unsupported("CREATE TABLE ... LIKE with further clauses");
+      throw UnsupportedDdl.feature("CREATE TABLE ... LIKE with further clauses");
     }
     return new CreateTableLike(
         CreateMode.creating(node.EXISTS() != null),
@@ -314,7 +314,7 @@ final class SparkDdlNodes extends SqlBaseParserBaseVisitor<DdlStatement> {
   @Override
   public DdlStatement visitAnalyze(AnalyzeContext node) {
     if (node.partitionSpec() != null) {
-      throw DdlCommands.unsupported("ANALYZE TABLE ... PARTITION");
+      throw UnsupportedDdl.feature("ANALYZE TABLE ... PARTITION");
     }
     LogicalPlan plan = builder.visitAnalyze(node);
     AnalyzeTables.Target target;
@@ -382,14 +382,14 @@ final class SparkDdlNodes extends SqlBaseParserBaseVisitor<DdlStatement> {
   private String namespace(IdentifierReferenceContext reference) {
     QualifiedName name = name(reference);
     if (name.parts().size() > 1) {
-      throw DdlCommands.unsupported("A qualified name of a namespace");
+      throw UnsupportedDdl.feature("A qualified name of a namespace");
     }
     return name.last();
   }
 
   private QualifiedName name(IdentifierReferenceContext reference) {
     if (reference.multipartIdentifier() == null) {
-      throw DdlCommands.unsupported("IDENTIFIER in DDL");
+      throw UnsupportedDdl.feature("IDENTIFIER in DDL");
     }
     return name(reference.multipartIdentifier());
   }
@@ -400,7 +400,7 @@ final class SparkDdlNodes extends SqlBaseParserBaseVisitor<DdlStatement> {
 
   private static void rejectIfPresent(List<?> clauses, String description) {
     if (!clauses.isEmpty()) {
-      throw DdlCommands.unsupported(description);
+      throw UnsupportedDdl.feature(description);
     }
   }
 }

@@ -114,7 +114,7 @@ final class SparkTableStatements {
     if (node instanceof ExpressionWithUnresolvedIdentifier
         || node instanceof SubqueryExpression
         || !(function.isEmpty() || FUNCTIONS.contains(function))) {
-      throw DdlCommands.unsupported(
+      throw UnsupportedDdl.feature(
           "The expression " + (function.isEmpty() ? node.prettyName() : function));
     }
     Trees.list(node.children()).forEach(SparkTableStatements::check);
@@ -313,6 +313,6 @@ final class SparkTableStatements {
   }
 
   static SqlException unsupported(SqlText text) {
-    return DdlCommands.unsupported("The statement \"" + text + '"');
+    return UnsupportedDdl.feature("The statement \"" + text + '"');
   }
 }

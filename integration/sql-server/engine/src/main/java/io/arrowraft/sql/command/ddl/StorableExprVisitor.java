@@ -1,6 +1,5 @@
 package io.arrowraft.sql.command.ddl;
 
-import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 
 import io.arrowraft.sql.parser.tree.query.CollateExpression;
 import io.arrowraft.sql.parser.tree.query.DefaultOfColumn;
@@ -23,96 +22,96 @@ import io.arrowraft.sql.parser.tree.query.WindowCall;
 abstract class StorableExprVisitor<R> implements ExprVisitor<R> {
   @Override
   public R visitPlaceholder(Expr.Placeholder node) {
-    throw unsupported("a placeholder");
+    throw UnsupportedDdl.expression("a placeholder");
   }
 
   @Override
   public R visitParameter(Expr.Parameter node) {
-    throw unsupported("a placeholder");
+    throw UnsupportedDdl.expression("a placeholder");
   }
 
   @Override
   public R visitSystemVariable(Expr.SystemVariable node) {
-    throw unsupported("a variable");
+    throw UnsupportedDdl.expression("a variable");
   }
 
   @Override
   public R visitVariable(Expr.Variable node) {
-    throw unsupported("a variable");
+    throw UnsupportedDdl.expression("a variable");
   }
 
   @Override
   public R visitVariableAssignment(VariableAssignment node) {
-    throw unsupported("a variable");
+    throw UnsupportedDdl.expression("a variable");
   }
 
   @Override
   public R visitDefault(Expr.Default node) {
-    throw unsupported("DEFAULT");
+    throw UnsupportedDdl.expression("DEFAULT");
   }
 
   @Override
   public R visitDefaultOfColumn(DefaultOfColumn node) {
-    throw unsupported("DEFAULT");
+    throw UnsupportedDdl.expression("DEFAULT");
   }
 
   @Override
   public R visitProposedValue(ProposedValue node) {
-    throw unsupported("VALUES");
+    throw UnsupportedDdl.expression("VALUES");
   }
 
   @Override
   public R visitGroupConcat(GroupConcat node) {
-    throw unsupported("an aggregate");
+    throw UnsupportedDdl.expression("an aggregate");
   }
 
   @Override
   public R visitWindowCall(WindowCall node) {
-    throw unsupported("a window function");
+    throw UnsupportedDdl.expression("a window function");
   }
 
   @Override
   public R visitRow(RowConstructor node) {
-    throw unsupported("a row");
+    throw UnsupportedDdl.expression("a row");
   }
 
   @Override
   public R visitSubquery(SubqueryValue node) {
-    throw unsupported("a subquery");
+    throw UnsupportedDdl.expression("a subquery");
   }
 
   @Override
   public R visitExists(ExistsPredicate node) {
-    throw unsupported("a subquery");
+    throw UnsupportedDdl.expression("a subquery");
   }
 
   @Override
   public R visitQuantifiedComparison(QuantifiedComparison node) {
-    throw unsupported("a subquery");
+    throw UnsupportedDdl.expression("a subquery");
   }
 
   @Override
   public R visitFullTextMatch(FullTextMatch node) {
-    throw unsupported("MATCH");
+    throw UnsupportedDdl.expression("MATCH");
   }
 
   @Override
   public R visitCollate(CollateExpression node) {
-    throw unsupported("COLLATE");
+    throw UnsupportedDdl.expression("COLLATE");
   }
 
   @Override
   public R visitTimestampAdd(TimestampAddExpression node) {
-    throw unsupported("TIMESTAMPADD");
+    throw UnsupportedDdl.expression("TIMESTAMPADD");
   }
 
   @Override
   public R visitTimestampDiff(TimestampDiffExpression node) {
-    throw unsupported("TIMESTAMPDIFF");
+    throw UnsupportedDdl.expression("TIMESTAMPDIFF");
   }
 
   @Override
   public R visitTrim(TrimExpression node) {
-    throw unsupported("TRIM with FROM");
+    throw UnsupportedDdl.expression("TRIM with FROM");
   }
 }

@@ -1,6 +1,5 @@
 package io.arrowraft.sql.command.ddl;
 
-import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 import static io.arrowraft.sql.command.ddl.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
@@ -39,7 +38,7 @@ record StoredArithmetic(MySqlExpressions expressions, StoredConversions to) {
       case BIT_AND -> onBits(RowOperator.BIT_AND, node);
       case BIT_OR -> onBits(RowOperator.BIT_OR, node);
       case BIT_XOR -> onBits(RowOperator.BIT_XOR, node);
-      case SHIFT_LEFT, SHIFT_RIGHT -> throw unsupported("the operator " + operator.symbol());
+      case SHIFT_LEFT, SHIFT_RIGHT -> throw UnsupportedDdl.expression("the operator " + operator.symbol());
     };
   }
 
@@ -154,6 +153,6 @@ record StoredArithmetic(MySqlExpressions expressions, StoredConversions to) {
   }
 
   private static SqlException unsupportedInterval() {
-    return unsupported("this interval", "Use a constant integer and one unit.");
+    return UnsupportedDdl.expression("this interval", "Use a constant integer and one unit.");
   }
 }

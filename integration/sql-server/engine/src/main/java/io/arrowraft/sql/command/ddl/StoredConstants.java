@@ -28,7 +28,7 @@ final class StoredConstants {
   /** Fails if a parsed expression has a constant part that is too large or matches a pattern. */
   static void check(Expression node) {
     if (node instanceof LambdaFunction) {
-      throw DdlCommands.unsupported("A lambda function in a table's expression");
+      throw UnsupportedDdl.feature("A lambda function in a table's expression");
     } else if (node.exists(StoredConstants::isVariable)) {
       Trees.list(node.children()).forEach(StoredConstants::check);
     } else if (node.exists(StoredConstants::matchesPattern)) {

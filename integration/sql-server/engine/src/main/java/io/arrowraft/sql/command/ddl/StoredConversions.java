@@ -1,6 +1,5 @@
 package io.arrowraft.sql.command.ddl;
 
-import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 import static io.arrowraft.table.RowExpression.call;
 
 import io.arrowraft.spark.planner.types.SparkTypes;
@@ -109,10 +108,10 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
 
   private RowExpression digits(RowExpression value) {
     if (isDeclared(value, DeclaredType::hasMembers)) {
-      throw unsupported("the number of an ENUM or a SET", "Compare it with a string.");
+      throw UnsupportedDdl.expression("the number of an ENUM or a SET", "Compare it with a string.");
     }
     if (!type(value).equals(DataType.STRING) && !type(value).equals(DataType.VARIANT)) {
-      throw unsupported("the conversion of a " + type(value).sql() + " to a number");
+      throw UnsupportedDdl.expression("the conversion of a " + type(value).sql() + " to a number");
     }
     return text(value);
   }
@@ -122,7 +121,7 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
     DataType type = type(value);
     if (type.isFloating()) {
       // MySQL rounds it half to even.
-      throw unsupported("the rounding of a FLOAT or DOUBLE", "Use a DECIMAL, floor or ceil.");
+      throw UnsupportedDdl.expression("the rounding of a FLOAT or DOUBLE", "Use a DECIMAL, floor or ceil.");
     } else if (type instanceof DataType.Decimal) {
       return call(
           StoredDecimals.isUnbounded(value) ? RowOperator.DECIMAL_ROUND : RowOperator.ROUND,
@@ -139,7 +138,7 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
   /** Converts to a value that a {@code DECIMAL} of more than 38 digits rounds to its scale. */
   RowExpression exactOperand(RowExpression value) {
     if (!type(value).isNumeric() && !type(value).equals(DataType.BOOLEAN)) {
-      throw unsupported(
+      throw UnsupportedDdl.expression(
           "the conversion of a " + type(value).sql() + " to a DECIMAL of more than 38 digits",
           "Cast it to a smaller DECIMAL.");
     }
@@ -157,7 +156,7 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
     } else if (type.equals(DataType.BOOLEAN)) {
       return number(value).cast(DataType.STRING);
     } else if (isDeclared(value, DeclaredType::zerofill)) {
-      throw unsupported(
+      throw UnsupportedDdl.expression(
           "the conversion of a ZEROFILL column to a string", "Use lpad(column + 0, width, '0').");
     } else if (type instanceof DataType.Decimal
         && value
@@ -168,10 +167,10 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
                         && call.operator() == RowOperator.DECIMAL_DIVIDE)
         && !(value instanceof RowExpression.Call last
             && last.operator() == RowOperator.DECIMAL_ROUND)) {
-      throw unsupported("the conversion of a quotient to a string", "Apply round first.");
+      throw UnsupportedDdl.expression("the conversion of a quotient to a string", "Apply round first.");
     } else if (type.isFloating()
         || !(type.isNumeric() || type.equals(DataType.DATE) || type.equals(DataType.STRING))) {
-      throw unsupported("the conversion of a " + type.sql() + " to a string");
+      throw UnsupportedDdl.expression("the conversion of a " + type.sql() + " to a string");
     }
     return as(
         StoredDecimals.isUnbounded(value) ? rounded(value, MySqlDecimals.SCALE_MAX) : value,
@@ -182,7 +181,7 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
     if (isTemporal(type(value))) {
       return value;
     } else if (!(value instanceof Constant) || !type(value).equals(DataType.STRING)) {
-      throw unsupported("the conversion of a " + type(value).sql() + " to a date");
+      throw UnsupportedDdl.expression("the conversion of a " + type(value).sql() + " to a date");
     }
     return as(value, DataType.TIMESTAMP_NTZ);
   }
@@ -240,7 +239,7 @@ record StoredConversions(SchemaExecutor schemas, List<Column> columns) {
         types.stream().anyMatch(type -> type.isNumeric() || type.equals(DataType.BOOLEAN));
     UnaryOperator<RowExpression> conversion;
     if (types.contains(DataType.VARIANT) && !(compared && hasNumbers)) {
-      throw unsupported("this use of a JSON value", "Extract a string with ->>.");
+      throw UnsupportedDdl.expression("this use of a JSON value", "Extract a string with ->>.");
     } else if (time.isPresent() || types.size() == 1) {
       conversion = value -> as(value, time.orElse(types.get(0)));
     } else if (types.stream().anyMatch(StoredConversions::isTemporal)) {

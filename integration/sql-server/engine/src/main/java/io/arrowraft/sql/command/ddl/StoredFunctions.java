@@ -1,6 +1,5 @@
 package io.arrowraft.sql.command.ddl;
 
-import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 import static io.arrowraft.sql.command.ddl.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
@@ -172,7 +171,7 @@ record StoredFunctions(
         yield call(
             RowOperator.JSON_EXTRACT, to.json(get(0)), path.replaceAll("\\.(\"[^\"]*\")", "[$1]"));
       }
-      default -> throw unsupported("the function " + name);
+      default -> throw UnsupportedDdl.expression("the function " + name);
     };
   }
 
@@ -233,7 +232,7 @@ record StoredFunctions(
 
   private List<Expr> exactly(int count) {
     if (arguments.size() != count) {
-      throw unsupported(name + " with " + arguments.size() + " arguments");
+      throw UnsupportedDdl.expression(name + " with " + arguments.size() + " arguments");
     }
     return arguments;
   }
@@ -270,7 +269,7 @@ record StoredFunctions(
 
   private void require(boolean holds, String remedy) {
     if (!holds) {
-      throw unsupported("this call of " + name, remedy);
+      throw UnsupportedDdl.expression("this call of " + name, remedy);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.arrowraft.sql.command.ddl;
 
-import static io.arrowraft.sql.command.ddl.MySqlExpressions.unsupported;
 import static io.arrowraft.sql.command.ddl.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
@@ -63,7 +62,7 @@ final class StoredOperators extends StorableExprVisitor<RowExpression> {
   @Override
   public RowExpression visitCall(Expr.Call node) {
     if (node.distinct()) {
-      throw unsupported("an aggregate");
+      throw UnsupportedDdl.expression("an aggregate");
     }
     return new StoredFunctions(expressions, to, node.name(), node.arguments()).translate();
   }
@@ -125,7 +124,7 @@ final class StoredOperators extends StorableExprVisitor<RowExpression> {
   @Override
   public RowExpression visitLike(LikePredicate node) {
     if (!node.escapesWithBackslash()) {
-      throw unsupported("LIKE with ESCAPE", "Escape with a backslash.");
+      throw UnsupportedDdl.expression("LIKE with ESCAPE", "Escape with a backslash.");
     }
     RowExpression value = expressions.value(node.value());
     return call(
@@ -143,7 +142,7 @@ final class StoredOperators extends StorableExprVisitor<RowExpression> {
   public RowExpression visitUnary(UnaryExpression node) {
     return switch (node.operator()) {
       case NEGATE -> call(RowOperator.NEGATE, to.widenedNumber(expressions.value(node.operand())));
-      case BIT_NOT -> throw unsupported("the operator ~");
+      case BIT_NOT -> throw UnsupportedDdl.expression("the operator ~");
     };
   }
 
@@ -171,12 +170,12 @@ final class StoredOperators extends StorableExprVisitor<RowExpression> {
     } else if (node.type() instanceof CastType.Plain plain) {
       return castToPlain(value, plain);
     }
-    throw unsupported("a cast to BINARY, DATETIME or TIME");
+    throw UnsupportedDdl.expression("a cast to BINARY, DATETIME or TIME");
   }
 
   @Override
   public RowExpression visitInterval(IntervalExpression node) {
-    throw unsupported("this interval", "Add it to a date, as in day + INTERVAL 1 MONTH.");
+    throw UnsupportedDdl.expression("this interval", "Add it to a date, as in day + INTERVAL 1 MONTH.");
   }
 
   /** {@code EXTRACT(YEAR FROM day)} is {@code YEAR(day)}. */

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.command.ddl.ElementSpec.ColumnSpec;
+
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.expression.assign.Adjustments;
@@ -33,25 +33,12 @@ record StoredValues(SchemaExecutor schemas, List<Column> columns) {
         new MySqlExpressions(schemas, columns, DataType.BOOLEAN).translate(condition), condition);
   }
 
-  /** Gives a column the default or the generation expression that its definition has. */
-  Column complete(Column column, ColumnSpec definition) {
-    ElementSpec.Attributes given = definition.attributes();
-    if (given.defaultValue().isPresent()
-        && (given.autoIncrement() || given.generatedAs().isPresent())) {
-      throw invalidDefault(column.name(), null);
-    } else if (given.generatedAs().isPresent()) {
-      Expr written = given.generatedAs().get();
-      RowExpression value =
-          new MySqlExpressions(schemas, columns, column.type())
-              .generated(written, definition.declaredOrClosest());
-      return column.withGenerator(
-          Optional.of(new ColumnGenerator.Computed(withText(value, written))));
-    }
-    return given
-        .defaultValue()
-        .map(value -> withDefault(column, definition.declaredOrClosest(), value))
-        .orElse(column);
-  }
+
+  /** Returns a column whose value is generated, as with {@code AS (a + 1)}. */
+  Column generatedAs(Column column, DeclaredType declared, Expr written) {
+  RowExpression value = new MySqlExpressions(schemas, columns, column.type()).generated(written, declared);
+  return column.withGenerator(Optional.of(new ColumnGenerator.Computed(withText(value, written))));
+}
 
   /** Returns a column with another default. */
   Column withDefault(Column column, DeclaredType declared, Expr value) {
