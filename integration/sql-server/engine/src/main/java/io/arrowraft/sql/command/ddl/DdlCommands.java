@@ -1,8 +1,10 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.sql.catalog.metadata.SessionlessSpark;
-import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.sql.command.ddl.apply.DdlEffect;
+import io.arrowraft.sql.command.ddl.apply.DetachedExecutor;
+import io.arrowraft.sql.command.ddl.apply.SchemaExecutor;
+import io.arrowraft.sql.command.ddl.apply.SchemaStatement;
 import io.arrowraft.sql.execute.route.QueryRouter;
 import io.arrowraft.sql.optimize.SqlPlanner;
 import io.arrowraft.sql.parser.text.SqlText;
@@ -29,7 +31,7 @@ public final class DdlCommands {
 
   /** Returns the command for a statement in MySQL's dialect, or rejects an unsupported feature. */
   public SqlCommand command(DdlStatement statement) {
-    return commandOf(MySqlStatements.of(statement), createsTemporaryTable(statement));
+    return commandOf(DdlTranslator.of(statement), createsTemporaryTable(statement));
   }
 
   private static boolean createsTemporaryTable(DdlStatement statement) {
@@ -56,7 +58,7 @@ public final class DdlCommands {
       Optional<TableSchema> before,
       StatementContext context) {
     DetachedExecutor schemas = new DetachedExecutor(context, planner, queries, name, before);
-    SessionlessSpark.withSettingsOf(context, () -> MySqlStatements.of(statement).run(schemas));
+    SessionlessSpark.withSettingsOf(context, () -> DdlTranslator.of(statement).run(schemas));
     return schemas.effect();
   }
 
@@ -79,5 +81,4 @@ public final class DdlCommands {
       }
     };
   }
-
 }

@@ -2,6 +2,9 @@ package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
+import io.arrowraft.sql.command.ddl.apply.DeclaredOptions;
+import io.arrowraft.sql.command.ddl.apply.SchemaExecutor;
+import io.arrowraft.sql.command.ddl.apply.SchemaStatement;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.parser.tree.ddl.AlterDatabase;

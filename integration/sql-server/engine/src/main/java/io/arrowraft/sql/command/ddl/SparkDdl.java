@@ -1,5 +1,6 @@
 package io.arrowraft.sql.command.ddl;
 
+import io.arrowraft.sql.command.ddl.apply.SchemaStatement;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.limit.LimitedParser;
 import io.arrowraft.sql.optimize.SparkParser;
@@ -36,7 +37,7 @@ final class SparkDdl {
       SqlText text, SingleStatementContext tree, AstBuilder builder) {
     Optional<DdlStatement> common = SparkDdlNodes.of(tree.statement(), builder);
     if (common.isPresent()) {
-      return MySqlStatements.of(common.get());
+      return DdlTranslator.of(common.get());
     }
     // Catalyst has no plan for the statements that need a Spark session, such as CREATE FUNCTION.
     LogicalPlan plan = builder.visitSingleStatement(tree);

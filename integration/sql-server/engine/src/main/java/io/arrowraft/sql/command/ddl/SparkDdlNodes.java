@@ -2,6 +2,7 @@ package io.arrowraft.sql.command.ddl;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
+import io.arrowraft.sql.command.ddl.apply.UnsupportedDdl;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;

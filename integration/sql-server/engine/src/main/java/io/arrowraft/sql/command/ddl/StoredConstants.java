@@ -1,6 +1,7 @@
 package io.arrowraft.sql.command.ddl;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.sql.command.ddl.apply.UnsupportedDdl;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.limit.ConstantCall;
 import io.arrowraft.sql.optimize.CatalystSetup;

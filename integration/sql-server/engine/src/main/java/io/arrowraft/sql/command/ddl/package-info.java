@@ -1,32 +1,20 @@
 /**
- * Data definition statements, in MySQL's and in Spark's syntax.
+ * Data definition statements. {@link io.arrowraft.sql.command.ddl.DdlCommands} is the entry point.
  *
- * <p>Both syntaxes become a {@code TableDefinition} or a list of {@code SchemaChange}s, and one
- * executor applies them. No Spark session is needed, except for the statements about partitions.
- * Reading order:
+ * <p>In MySQL's dialect, the parser module provides a syntax tree, which {@code DdlTranslator}
+ * translates to an executable {@code SchemaStatement}. In Spark's dialect, {@code SparkDdl} starts
+ * from the plan of Catalyst's parser. A statement is never parsed in the other dialect. Each
+ * subpackage uses only those below it:
  *
- * <ol>
- *   <li>{@link io.arrowraft.sql.command.ddl.DdlCommands} chooses the parser by the session's
- *       dialect. The statements that are nearly the same in both have one parser, such as {@code
- *       ViewStatements}.
- *   <li>{@code MySqlStatements} parses MySQL's syntax to {@code ElementSpec}s. {@code NewTable},
- *       {@code MySqlAlteration} and {@code ColumnAlteration} translate them, and {@code
- *       StoredValues} their expressions.
- *   <li>{@code SparkDdl} uses Catalyst's parser and analyzer.
- *   <li>{@code TableChanges} collects and validates the changes of a statement.
- *   <li>{@code SchemaExecutor} applies them, with {@code ForeignKeyDefinitions} and {@code
- *       TableCopy}.
- * </ol>
+ * <ul>
+ *   <li>{@code maintenance}: {@code ANALYZE TABLE}, {@code CALL} and partitions
+ *   <li>{@code view}: views
+ *   <li>{@code table}: MySQL's columns, keys and alterations
+ *   <li>{@code stored}: defaults, checks and generated columns
+ *   <li>{@code apply}: names, privileges and changes of the catalog
+ * </ul>
  *
- * <p>Invariants:
- *
- * <ol>
- *   <li>A clause takes effect, is rejected, causes a warning, or has no observable effect.
- *   <li>A privilege is checked before anything about its table is revealed.
- *   <li>An {@code ALTER TABLE} is validated as a whole before its first change is applied.
- *   <li>A stored expression or a view has the same value for every writer and reader that can
- *       evaluate it.
- * </ol>
+ * <p>A clause takes effect, is rejected, causes a warning, or has no observable effect.
  *
  * <p>{@code DdlCommands} is thread-safe. All other objects belong to one statement.
  */

@@ -7,7 +7,7 @@ import io.arrowraft.sql.SqlSession;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.command.account.SqlAccounts;
-import io.arrowraft.sql.command.ddl.DdlEffect;
+import io.arrowraft.sql.command.ddl.apply.DdlEffect;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.tree.ddl.AlterTable;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.replicate.schema;
 
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
-import io.arrowraft.sql.command.ddl.DdlEffect;
+import io.arrowraft.sql.command.ddl.apply.DdlEffect;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.parser.tree.ddl.CheckDeclaration;
 import io.arrowraft.sql.parser.tree.ddl.ColumnAttribute;
