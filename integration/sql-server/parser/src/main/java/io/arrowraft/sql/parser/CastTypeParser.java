@@ -35,7 +35,7 @@ final class CastTypeParser {
       case "INT", "INTEGER" -> CastType.Plain.INT;
       case "JSON", "DATE", "FLOAT", "BIGINT", "STRING", "TIMESTAMP" ->
           CastType.Plain.valueOf(name.keyword());
-      default -> throw in.text().syntaxError(name, "expected a type, such as CHAR or SIGNED");
+      default -> throw in.errorAt(name, "expected a type, such as CHAR or SIGNED");
     };
   }
 

@@ -124,7 +124,7 @@ final class ShowParser {
       case "COLUMNS", "FIELDS" ->
           ofTable(in, full ? TableObjects.Kind.FULL_COLUMNS : TableObjects.Kind.COLUMNS);
       case "INDEX", "INDEXES", "KEYS" -> ofTable(in, TableObjects.Kind.INDEXES);
-      default -> throw in.text().syntaxError(start, "expected what to show, such as TABLES");
+      default -> throw in.errorAt(start, "expected what to show, such as TABLES");
     };
   }
 

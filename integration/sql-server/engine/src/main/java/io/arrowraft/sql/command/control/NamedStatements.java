@@ -7,6 +7,7 @@ import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
+import io.arrowraft.sql.parser.text.StatementTraits;
 import io.arrowraft.sql.parser.text.SyntaxOption;
 import io.arrowraft.sql.parser.tree.command.DeallocateStatement;
 import io.arrowraft.sql.parser.tree.command.ExecuteStatement;
@@ -97,9 +98,9 @@ public final class NamedStatements {
     SqlText text = session.parse(source);
     if (text.isEmpty()) {
       throw SqlError.EMPTY_QUERY.exception("Query was empty.");
-    } else if (NOT_PREPARABLE.contains(text.keyword(0))) {
+    } else if (NOT_PREPARABLE.contains(StatementTraits.verb(text))) {
       throw SqlError.NOT_PREPARABLE.exception(
-          "%s cannot be prepared. Run it directly.", text.keyword(0));
+          "%s cannot be prepared. Run it directly.", StatementTraits.verb(text));
     }
     session.running().detach();
     if (PlannedStatements.canDescribe(text)) {

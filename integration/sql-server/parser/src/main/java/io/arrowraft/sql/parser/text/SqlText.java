@@ -122,13 +122,8 @@ public final class SqlText {
     return other == dialect ? this : parse(source, other);
   }
 
-  /** Returns the statement that starts at a token, such as the query of {@code EXPLAIN}. */
-  public SqlText from(int position) {
-    return range(position, tokens.size());
-  }
-
   /** Returns the statement that consists of the tokens from {@code from} to before {@code to}. */
-  public SqlText range(int from, int to) {
+  SqlText range(int from, int to) {
     if (from >= to) {
       return new SqlText("", dialect, options, List.of(), 0);
     }
@@ -159,17 +154,17 @@ public final class SqlText {
   }
 
   /** Returns the tokens, without comments. */
-  public List<Token> tokens() {
+  List<Token> tokens() {
     return tokens;
   }
 
   /** Returns the token at a position, or {@link Token#END} if there is none. */
-  public Token token(int position) {
+  Token token(int position) {
     return at(tokens, position);
   }
 
   /** Returns the token at a position in upper case if it is an unquoted word, or else "". */
-  public String keyword(int position) {
+  String keyword(int position) {
     Token token = token(position);
     return token.kind() == Token.Kind.WORD ? token.keyword() : "";
   }
@@ -258,7 +253,7 @@ public final class SqlText {
   }
 
   /** Returns the position of the parenthesis that closes the one at {@code open}, or the size. */
-  public static int closing(List<Token> tokens, int open) {
+  static int closing(List<Token> tokens, int open) {
     int depth = 0;
     for (int i = open; i < tokens.size(); i++) {
       depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
@@ -277,7 +272,7 @@ public final class SqlText {
   }
 
   /** Creates a syntax error that quotes the statement from a token on. */
-  public SqlException syntaxError(Token token, String problem) {
+  SqlException syntaxError(Token token, String problem) {
     return syntaxError(source, token.start() < 0 ? source.length() : token.start(), problem);
   }
 

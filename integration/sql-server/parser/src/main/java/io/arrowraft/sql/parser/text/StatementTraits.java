@@ -42,6 +42,11 @@ public final class StatementTraits {
             token -> token.isName() && token.text().toLowerCase(Locale.ROOT).endsWith(suffix));
   }
 
+  /** Returns the first word in upper case, or "" if the statement does not start with a word. */
+  public static String verb(SqlText text) {
+    return text.keyword(0);
+  }
+
   /** Returns whether it is {@code USE}. */
   public static boolean changesCurrentDatabase(SqlText text) {
     return text.token(0).is("USE");

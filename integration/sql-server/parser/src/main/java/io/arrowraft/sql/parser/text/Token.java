@@ -84,9 +84,4 @@ public record Token(Kind kind, String text, String keyword, int start, int end) 
   private boolean isPlainWord() {
     return text.chars().allMatch(c -> c < 0x80 && c != '$');
   }
-
-  /** Returns a name in backquotes. */
-  public static String quoteName(String name) {
-    return "`" + name.replace("`", "``") + "`";
-  }
 }

@@ -225,6 +225,11 @@ public final class TokenCursor {
     return text.syntaxError(peek(), problem);
   }
 
+  /** Like {@link #error}, at a token that has been consumed. */
+  public SqlException errorAt(Token token, String problem) {
+    return text.syntaxError(token, problem);
+  }
+
   private Token require(boolean found, String expected) {
     if (!found) {
       throw error("expected " + expected);
