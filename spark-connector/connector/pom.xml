@@ -30,6 +30,7 @@
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-hive_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.holdenkarau</groupId><artifactId>spark-testing-base_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
 </project>

@@ -53,15 +53,6 @@
     <!-- Uses the Jackson, Parquet and Hadoop versions that Spark brings. -->
     <dependency>
       <groupId>io.arrowraft</groupId>
-      <artifactId>arrowraft-sql-engine</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.arrowraft</groupId>
       <artifactId>arrowraft-backup</artifactId>
       <scope>test</scope>
       <exclusions>

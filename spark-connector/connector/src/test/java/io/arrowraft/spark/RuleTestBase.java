@@ -6,6 +6,7 @@ import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.scan.ScanRelations;
 import io.arrowraft.spark.planner.scan.TikvScan;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,11 +20,13 @@ import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Base class for tests of single rules. Spark builds the input plans over the tables of {@link
  * ShopTables} in a {@link FakeTikvCluster}; no Spark job runs. Each test has a new session.
  */
+@ExtendWith(SparkTestDefaults.class)
 public abstract class RuleTestBase extends JavaDataFrameSuiteBase {
   protected FakeTikvCluster cluster;
   protected SparkSession session;

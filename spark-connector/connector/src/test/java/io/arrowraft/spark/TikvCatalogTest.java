@@ -8,6 +8,7 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.AnalysisException;
@@ -16,11 +17,13 @@ import org.apache.spark.sql.Row;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests DDL statements and time travel through the catalog. */
+@ExtendWith(SparkTestDefaults.class)
 class TikvCatalogTest extends JavaDataFrameSuiteBase {
   private static final String ADDRESS = "catalog:2379";
 

@@ -14,6 +14,7 @@ import io.arrowraft.pd.client.PdException;
 import io.arrowraft.spark.planner.error.ClusterFailures;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.error.TikvException.Code;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.List;
 import org.apache.spark.SparkArithmeticException;
 import org.apache.spark.SparkRuntimeException;
@@ -21,10 +22,12 @@ import org.apache.spark.SparkThrowable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(SparkTestDefaults.class)
 class TikvExceptionTest extends JavaDataFrameSuiteBase {
   /** Exception classes for which PySpark prints only the message. */
   private static final List<Class<?>> ONE_LINE_IN_PYTHON =

@@ -8,6 +8,7 @@ import io.arrowraft.keys.Timestamps;
 import io.arrowraft.spark.cluster.ExtensionsMarker;
 import io.arrowraft.spark.planner.columnar.ReadTask;
 import io.arrowraft.spark.planner.scan.TikvInputPartition;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +24,13 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.jdk.javaapi.CollectionConverters;
 
+@ExtendWith(SparkTestDefaults.class)
 class TikvSparkTest extends JavaDataFrameSuiteBase {
   private static final String PRICING =
       """

@@ -32,7 +32,7 @@ class ClientProgramsIT {
       new ClientProgram(
           "go",
           List.of("go", "mod", "download"),
-          List.of("go", "test", "-count=1", "."),
+          List.of("go", "test", "-count=1", "-vet=off", "."),
           List.of("go", "run", "./greeting"),
           "greeting/main.go");
   private static final ClientProgram RUST =

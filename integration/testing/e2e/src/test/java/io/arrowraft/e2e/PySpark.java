@@ -52,12 +52,8 @@ final class PySpark {
   static PySpark install(String version) throws IOException {
     PythonEnvironment environment =
         PythonEnvironment.named("pyspark-" + version)
-            .install(
-                PACKAGE + "[test]",
-                "--requirement",
-                NOTEBOOKS.resolve("requirements.txt"),
-                "nbclient",
-                "pyspark==" + version + ".*");
+            .install(PACKAGE + "[test]", "pyspark==" + version + ".*");
+
     Path folder = Files.createDirectories(Path.of("target", "pyspark-" + version).toAbsolutePath());
     return new PySpark(folder, environment, version);
   }
@@ -118,8 +114,9 @@ final class PySpark {
         .run();
   }
 
-  /** Runs each notebook from top to bottom. */
+  /** Installs the packages of the notebooks, and runs each notebook from top to bottom. */
   void runNotebooks(LocalCluster cluster) throws IOException, InterruptedException {
+    environment.install("--requirement", NOTEBOOKS.resolve("requirements.txt"), "nbclient");
     ReferenceServer mysql = ReferenceServer.newMySql();
     try {
       runNotebooks(cluster, mysql.port());

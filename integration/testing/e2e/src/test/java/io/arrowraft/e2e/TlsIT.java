@@ -29,7 +29,7 @@ class TlsIT {
       new ClientProgram(
           "go",
           List.of("go", "mod", "download"),
-          List.of("go", "test", "-count=1", "-run=RawPair|SecondOfTwo", "."),
+          List.of("go", "test", "-count=1", "-vet=off", "-run=RawPair|SecondOfTwo", "."),
           List.of(),
           "");
 

@@ -1,5 +1,7 @@
 package io.arrowraft.testkit;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -32,10 +34,23 @@ public final class PythonEnvironment {
   public PythonEnvironment install(Object... arguments) {
     // Tests import few of the installed modules, and Python compiles those on first use.
     python()
+        .withEnvironment(Map.of("DIST_EXTRA_CONFIG", setuptoolsConfiguration().toString()))
         .withArguments(
             "-m", "pip", "install", "--quiet", "--no-compile", "--disable-pip-version-check")
         .runOrSkip(arguments);
     return this;
+  }
+
+  /**
+   * PySpark has no wheel, so pip builds one. Compressing its 400 MB of jars would only cost time.
+   */
+  private Path setuptoolsConfiguration() {
+    try {
+      return Files.writeString(
+          home.resolve("setuptools.cfg"), "[bdist_wheel]\ncompression = stored\n");
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   /** Installs the packages of a requirements file. */

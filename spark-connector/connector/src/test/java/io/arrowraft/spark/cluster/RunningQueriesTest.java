@@ -7,6 +7,7 @@ import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.spark.FakeCatalog;
 import io.arrowraft.spark.FakeTikvCluster;
 import io.arrowraft.spark.ShopTables;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(SparkTestDefaults.class)
 class RunningQueriesTest extends JavaDataFrameSuiteBase {
   private static final String COUNT = "SELECT count(DISTINCT name) FROM held.shop.customers";
 

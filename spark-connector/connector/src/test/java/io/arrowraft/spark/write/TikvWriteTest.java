@@ -9,6 +9,7 @@ import io.arrowraft.spark.FakeTikvCluster;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.Dataset;
@@ -19,9 +20,11 @@ import org.apache.spark.sql.execution.ui.SQLExecutionUIData;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Tests Spark's insert APIs against a fake cluster without conflict detection. */
+@ExtendWith(SparkTestDefaults.class)
 class TikvWriteTest extends JavaDataFrameSuiteBase {
   private static final String ADDRESS = "writes:2379";
   private static final String TABLE = "shop.shop.added";

@@ -9,6 +9,7 @@ import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.rows.LoadOptions;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,12 +25,14 @@ import org.apache.spark.sql.RowFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Regression test: a store ran out of memory when an aggregation had more groups than fit in its
  * heap.
  */
+@ExtendWith(SparkTestDefaults.class)
 class SmallHeapIT extends JavaDataFrameSuiteBase {
   private static final String STORE_JVM =
       "-Xms64m -Xmx192m -XX:MaxDirectMemorySize=96m -XX:+ExitOnOutOfMemoryError";

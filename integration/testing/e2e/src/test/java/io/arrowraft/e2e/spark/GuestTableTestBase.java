@@ -14,6 +14,7 @@ import io.arrowraft.rows.RowQuery;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.row.TableKeys;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.spark.SparkConf;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * {@code $t}, or as {@code $x} in the transactional catalog.
  */
 @ExtendWith(SharedTestCluster.Resolver.class)
+@ExtendWith(SparkTestDefaults.class)
 abstract class GuestTableTestBase extends JavaDataFrameSuiteBase {
   static final String[] INITIAL_ROWS = {"1 10 Oslo", "2 20 Oslo", "3 30 Roma", "4 40 Roma"};
   private static final AtomicInteger TABLES = new AtomicInteger();
@@ -45,11 +47,8 @@ abstract class GuestTableTestBase extends JavaDataFrameSuiteBase {
     return new SparkConf()
         .setMaster("local[2,2]")
         .setAppName("guests")
-        .set("spark.ui.enabled", "false")
         .set("spark.serializer", "org.apache.spark.serializer.KryoSerializer")
         .set("spark.driver.host", "127.0.0.1")
-        .set("spark.sql.artifact.isolation.enabled", "false")
-        .set("spark.sql.shuffle.partitions", "2")
         .set("spark.sql.codegen.wholeStage", "false")
         .set("spark.sql.codegen.factoryMode", "NO_CODEGEN")
         .set("spark.datasource.tikv.partition.bytes", "1")

@@ -8,6 +8,7 @@ import io.arrowraft.client.options.ClientOptions;
 import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.server.columnar.ColumnarConfig;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a dedicated cluster with the default region size, because the shared cluster's regions are too
  * small to get column chunks.
  */
+@ExtendWith(SparkTestDefaults.class)
 abstract class ParquetComparisonTestBase extends JavaDataFrameSuiteBase {
   static final String NAMESPACE = "tpc";
 

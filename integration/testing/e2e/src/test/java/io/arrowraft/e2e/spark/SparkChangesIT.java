@@ -9,6 +9,7 @@ import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.e2e.SharedTestCluster;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests reading a table's changes in batch and streaming queries. */
 @ExtendWith(SharedTestCluster.Resolver.class)
+@ExtendWith(SparkTestDefaults.class)
 class SparkChangesIT extends JavaDataFrameSuiteBase {
   private static final String TABLE = "changed.orders";
 
@@ -39,8 +41,6 @@ class SparkChangesIT extends JavaDataFrameSuiteBase {
     return new SparkConf()
         .setMaster("local[2]")
         .setAppName("changes")
-        .set("spark.ui.enabled", "false")
-        .set("spark.sql.shuffle.partitions", "2")
         .set("spark.sql.session.timeZone", "UTC")
         .set("spark.sql.codegen.wholeStage", "false")
         .set("spark.sql.codegen.factoryMode", "NO_CODEGEN")

@@ -2,6 +2,7 @@ package io.arrowraft.e2e.spark;
 
 import com.holdenkarau.spark.testing.JavaDataFrameSuiteBase;
 import io.arrowraft.e2e.SharedTestCluster;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Base class that provides a Spark session and a cluster loaded with the test tables. */
 @ExtendWith(SharedTestCluster.Resolver.class)
+@ExtendWith(SparkTestDefaults.class)
 abstract class SparkClusterTestBase extends JavaDataFrameSuiteBase {
   static final Map<String, String> PUSH_NOTHING =
       Map.of(

@@ -13,6 +13,7 @@ import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.rows.TableHandle;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +26,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cached data whose read timestamp has been garbage collected. */
+@ExtendWith(SparkTestDefaults.class)
 class SparkExpiredCachesIT extends JavaDataFrameSuiteBase {
   private static final String TABLE = "aging." + OldRows.TABLE;
 

@@ -10,6 +10,7 @@ import io.arrowraft.embedded.EmbeddedCluster;
 import io.arrowraft.embedded.EmbeddedOptions;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.rows.TableHandle;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +27,11 @@ import org.apache.spark.sql.streaming.Trigger;
 import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests queries that run for longer than the GC life time. */
+@ExtendWith(SparkTestDefaults.class)
 class SparkGarbageCollectionIT extends JavaDataFrameSuiteBase {
   private static final long SECONDS_MAX = 90;
 

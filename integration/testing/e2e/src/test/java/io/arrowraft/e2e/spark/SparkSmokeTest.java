@@ -15,6 +15,7 @@ import io.arrowraft.testkit.FreePorts;
 import io.arrowraft.testkit.Program;
 import io.arrowraft.testkit.RunningProgram;
 import io.arrowraft.testkit.SourceTree;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * change none of the sums below.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(SparkTestDefaults.class)
 class SparkSmokeTest {
   private static final int REGIONS = 4;
   private static final int REGION_ROWS = 600;
@@ -203,12 +206,9 @@ class SparkSmokeTest {
   private SparkSession startSpark() {
     return SparkSession.builder()
         .master("local[2]")
-        .config("spark.ui.enabled", "false")
         .config("spark.driver.host", "127.0.0.1")
-        .config("spark.sql.shuffle.partitions", "2")
         .config("spark.sql.catalog.smoke", "io.arrowraft.spark.TikvCatalog")
         .config("spark.sql.catalog.smoke.pd.addresses", cluster.pdAddress())
-        .config("spark.sql.artifact.isolation.enabled", "false")
         // Treats the small tables like large ones.
         .config("spark.sql.catalog.smoke.partition.bytes", "1")
         .config("spark.sql.catalog.smoke.pushdown.joins.rows.min", "0")

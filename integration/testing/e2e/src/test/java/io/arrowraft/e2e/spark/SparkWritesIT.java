@@ -13,6 +13,7 @@ import io.arrowraft.rows.RowQuery;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.row.TableKeys;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that Spark inserts are atomic per statement, even if tasks fail or are retried. */
 @ExtendWith(SharedTestCluster.Resolver.class)
+@ExtendWith(SparkTestDefaults.class)
 class SparkWritesIT extends JavaDataFrameSuiteBase {
   private static final String PEOPLE = "written.people";
 
@@ -46,10 +48,8 @@ class SparkWritesIT extends JavaDataFrameSuiteBase {
     return new SparkConf()
         .setMaster("local[2,3]")
         .setAppName("writes")
-        .set("spark.ui.enabled", "false")
         // Use transactions instead of bulk import, even though the table is initially empty.
         .set("spark.datasource.tikv.import", "false")
-        .set("spark.sql.shuffle.partitions", "2")
         .set("spark.sql.session.timeZone", "UTC")
         .set("spark.sql.datetime.java8API.enabled", "true")
         .set("spark.sql.catalog.c", "io.arrowraft.spark.TikvCatalog");

@@ -16,6 +16,7 @@ import io.arrowraft.e2e.SharedTestCluster;
 import io.arrowraft.rows.TableHandle;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
+import io.arrowraft.testkit.SparkTestDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * for each test, and operations that copy, corrupt and restore checkpoints and tables.
  */
 @ExtendWith(SharedTestCluster.Resolver.class)
+@ExtendWith(SparkTestDefaults.class)
 abstract class StreamingTestBase extends JavaDataFrameSuiteBase {
   private static final AtomicInteger NAMES = new AtomicInteger();
 
@@ -61,10 +63,7 @@ abstract class StreamingTestBase extends JavaDataFrameSuiteBase {
     return new SparkConf()
         .setMaster("local[2]")
         .setAppName("streams")
-        .set("spark.ui.enabled", "false")
         .set("spark.driver.host", "127.0.0.1")
-        .set("spark.sql.artifact.isolation.enabled", "false")
-        .set("spark.sql.shuffle.partitions", "2")
         .set("spark.sql.adaptive.enabled", "false")
         .set("spark.sql.codegen.wholeStage", "false")
         .set("spark.sql.codegen.factoryMode", "NO_CODEGEN")

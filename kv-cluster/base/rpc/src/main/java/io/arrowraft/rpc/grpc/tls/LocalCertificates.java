@@ -96,7 +96,11 @@ public final class LocalCertificates {
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.add("-J-XX:TieredStopAtLevel=1");
+    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
+    // The temporary key store's password is not a secret, so key stretching would only cost time.
+    for (String purpose : List.of("keyPbe", "certPbe", "mac")) {
+      command.add("-J-Dkeystore.pkcs12." + purpose + "IterationCount=1");
+    }
     command.addAll(List.of("-genkeypair", "-alias", alias, "-dname", "CN=" + name));
     command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", "3650"));
     command.addAll(List.of("-storetype", "PKCS12", "-keystore", store.toString()));
