@@ -110,6 +110,7 @@ final class PySpark {
     String path = environment.home().resolve("bin") + ":" + System.getenv("PATH");
     return Program.of("bash", "-c", command)
         .in(directory)
+        .withEnvironment(PythonEnvironment.bytecodeVariables())
         .withEnvironment(Map.of("PATH", path))
         .run();
   }

@@ -58,13 +58,21 @@ public final class PythonEnvironment {
     return install("--requirement", file);
   }
 
-  /**
-   * Returns the interpreter. It caches bytecode in the environment, which keeps the source tree
-   * clean.
-   */
+  /** Returns the interpreter, with the {@link #bytecodeVariables}. */
   public Program python() {
-    return Program.of(home.resolve("bin/python"))
-        .withEnvironment(Map.of("PYTHONPYCACHEPREFIX", home.resolve("bytecode").toString()));
+    return Program.of(home.resolve("bin/python")).withEnvironment(bytecodeVariables());
+  }
+
+  /**
+   * Returns the variables that make Python cache bytecode outside the source tree. Container images
+   * often disable that cache, and each run would then compile all its imports.
+   */
+  public static Map<String, String> bytecodeVariables() {
+    return Map.of(
+        "PYTHONPYCACHEPREFIX",
+        TestCache.folder("bytecode").toString(),
+        "PYTHONDONTWRITEBYTECODE",
+        "");
   }
 
   /** Returns the environment's directory. */

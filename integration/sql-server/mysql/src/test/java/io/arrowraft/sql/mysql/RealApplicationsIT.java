@@ -7,7 +7,6 @@ import io.arrowraft.testkit.Program;
 import io.arrowraft.testkit.PythonEnvironment;
 import io.arrowraft.testkit.ReferenceServer;
 import io.arrowraft.testkit.SourceTree;
-import io.arrowraft.testkit.TestCache;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -233,13 +232,12 @@ class RealApplicationsIT {
             "MYSQL_PASSWORD",
             "",
             "MYSQL_DATABASE",
-            database,
-            "PYTHONPYCACHEPREFIX",
-            TestCache.folder("bytecode").toString());
+            database);
     String path = SOURCES.resolve("applications").resolve(script).toString();
     return interpreter
         .in(Path.of("target"))
         .withEnvironment(environment)
+        .withEnvironment(PythonEnvironment.bytecodeVariables())
         .withArguments(Stream.concat(Stream.of(path), Stream.of(arguments)).toList())
         .run()
         .success();
