@@ -8,10 +8,10 @@
  *   <li>{@code text} splits it into tokens.
  *   <li>{@code SqlSession} passes it to {@code account}, {@code control}, {@code metadata} or
  *       {@code ddl} if it is one of their commands.
- *   <li>Otherwise {@code plan} replaces its literals with parameters and finds or builds its plan.
- *       In MySQL's dialect, {@code syntax} parses it and {@code bind} resolves it; in Spark's,
- *       Catalyst does. Both use {@code catalog} for tables, {@code dialect} for functions and
- *       {@code limit} for their memory and time.
+ *   <li>Otherwise {@code prepare} replaces its literals with parameters and finds or builds its
+ *       plan. In MySQL's dialect, {@code syntax} parses it and {@code bind} resolves it; in
+ *       Spark's, Catalyst does. Both use {@code catalog} for tables, {@code dialect} for functions
+ *       and {@code limit} for their memory and time.
  *   <li>{@code route} runs a query in the server ({@code execute}), in the coprocessors or on
  *       Spark. {@code write} applies DML.
  *   <li>{@code StatementRun} commits or undoes it, using the state in {@code session}.

@@ -8,6 +8,7 @@ import io.arrowraft.sql.expression.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.expression.limit.ValueBudget;
 import io.arrowraft.sql.expression.mysql.DialectRules;
 import io.arrowraft.sql.parser.text.Dialect;
+import io.arrowraft.sql.plan.PlanTrees;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -38,7 +39,7 @@ import scala.collection.immutable.Seq;
 
 /** Creates Catalyst's analyzer and optimizer without a session. Thread-safe. */
 public final class CatalystSetup {
-  static final CatalystSetup INSTANCE = new CatalystSetup();
+  public static final CatalystSetup INSTANCE = new CatalystSetup();
 
   private final CatalogManager catalogs;
   private final Optimizer optimizer;
@@ -61,7 +62,7 @@ public final class CatalystSetup {
   }
 
   /** The optimizer filters constant rows once, which does not repay generating code. */
-  static SQLConf planningSettings(ZoneId timeZone) {
+  public static SQLConf planningSettings(ZoneId timeZone) {
     SQLConf settings = settings(timeZone);
     settings.setConfString("spark.sql.codegen.factoryMode", "NO_CODEGEN");
     return settings;
@@ -73,7 +74,8 @@ public final class CatalystSetup {
    * @param relations runs before any other name is resolved, and again in each iteration
    * @param resolved runs once, before the plan is checked
    */
-  Analyzer analyzer(UnaryOperator<LogicalPlan> relations, UnaryOperator<LogicalPlan> resolved) {
+  public Analyzer analyzer(
+      UnaryOperator<LogicalPlan> relations, UnaryOperator<LogicalPlan> resolved) {
 
     return new Analyzer(catalogs, RelationCache$.MODULE$.empty(), Option.empty()) {
       @Override
@@ -94,7 +96,7 @@ public final class CatalystSetup {
   }
 
   /** Optimizes a plan. Its expressions are limited first, because the optimizer evaluates some. */
-  Limited optimize(LogicalPlan analyzed) {
+  public Limited optimize(LogicalPlan analyzed) {
     Limited limited = ExpressionLimits.apply(analyzed);
     return new Limited(
         BlockOptimizer.accepts(limited.plan())

@@ -2,6 +2,7 @@ package io.arrowraft.sql.optimize;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
+import io.arrowraft.sql.plan.PlanTrees;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Add;
@@ -37,10 +38,10 @@ import scala.collection.immutable.Seq;
  * condition such as {@code CAST(b.k AS BIGINT) = a.k}, it applies the limit once for all outer rows
  * and drops the order, which gives a wrong result. It decorrelates windows correctly.
  */
-final class CorrelatedLimits {
+public final class CorrelatedLimits {
   private CorrelatedLimits() {}
 
-  static LogicalPlan rewrite(LogicalPlan resolved) {
+  public static LogicalPlan rewrite(LogicalPlan resolved) {
     return resolved.containsPattern(TreePattern.PLAN_EXPRESSION())
         ? PlanTrees.transform(resolved, CorrelatedLimits::rewriteNode)
         : resolved;

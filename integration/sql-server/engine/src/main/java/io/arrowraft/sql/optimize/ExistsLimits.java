@@ -1,5 +1,6 @@
 package io.arrowraft.sql.optimize;
 
+import io.arrowraft.sql.plan.PlanTrees;
 import org.apache.spark.sql.catalyst.expressions.Exists;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
@@ -10,10 +11,10 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
  * Removes the limit from {@code EXISTS (SELECT 1 FROM t WHERE ... LIMIT 1)}. It does not affect the
  * result, but Catalyst would number all rows of the table to decorrelate it.
  */
-final class ExistsLimits {
+public final class ExistsLimits {
   private ExistsLimits() {}
 
-  static LogicalPlan remove(LogicalPlan plan) {
+  public static LogicalPlan remove(LogicalPlan plan) {
     return PlanTrees.transformExpressions(
         plan,
         node ->

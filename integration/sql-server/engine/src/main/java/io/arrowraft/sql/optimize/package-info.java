@@ -1,25 +1,14 @@
 /**
- * Turns a statement into an optimized Catalyst plan, and caches the plan for all sessions.
+ * Rewrites a logical plan to an equivalent one that is faster to run.
  *
- * <p>{@link io.arrowraft.sql.optimize.SqlPlanner} takes the values out of a statement and looks up
- * the remaining template in {@code PlanCache}. On a miss, the dialect's {@link
- * io.arrowraft.sql.optimize.StatementPlanner} resolves it, and {@link
- * io.arrowraft.sql.optimize.Planning} optimizes it, with the few rules of {@code BlockOptimizer} if
- * it is simple.
+ * <p>{@code CatalystSetup} applies the few rules of {@code BlockOptimizer} to a simple query, such
+ * as {@code SELECT a FROM t WHERE id = 1}, and Catalyst's rules ({@code FixedPointOptimizer}) to
+ * any other. Before that, {@code ExistsLimits} and {@code CorrelatedLimits} rewrite the subqueries
+ * that Catalyst would plan badly.
  *
- * <p>Invariants:
+ * <p>Invariant: no rule depends on the value of a parameter, so the result can be cached. The
+ * executors choose access paths and join orders.
  *
- * <ol>
- *   <li>A parameter never changes a result. If Catalyst requires a constant, or derives a type from
- *       a value, the parameter is <em>pinned</em>: it is planned as a literal, and its value
- *       becomes part of the cache key.
- *   <li>A cached plan contains nothing of a session except its key: namespace, dialect, modes,
- *       collation and time zone. The time, the user and variables are parameters.
- *   <li>Every execution validates the schemas and views of its plan, and checks the privileges.
- *   <li>A statement without tables does not contact the cluster.
- * </ol>
- *
- * <p>Planning runs on the statement's thread. Plans are immutable, but some of their expressions
- * have state, so an executor evaluates copies.
+ * <p>Threading: all entry points are thread-safe.
  */
 package io.arrowraft.sql.optimize;

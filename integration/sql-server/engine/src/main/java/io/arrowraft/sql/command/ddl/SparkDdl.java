@@ -1,9 +1,9 @@
 package io.arrowraft.sql.command.ddl;
 
+import io.arrowraft.sql.bind.analysis.SparkParser;
 import io.arrowraft.sql.command.ddl.apply.SchemaStatement;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.limit.LimitedParser;
-import io.arrowraft.sql.optimize.SparkParser;
 import io.arrowraft.sql.parser.text.SparkText;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.ddl.DdlStatement;

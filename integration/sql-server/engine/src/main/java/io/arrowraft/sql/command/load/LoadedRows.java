@@ -1,5 +1,6 @@
 package io.arrowraft.sql.command.load;
 
+import io.arrowraft.sql.bind.dml.InsertPlanner;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
@@ -8,7 +9,6 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.execute.PlannedStatements;
 import io.arrowraft.sql.expression.value.SqlValue;
-import io.arrowraft.sql.optimize.dml.InsertTarget;
 import io.arrowraft.sql.parser.text.NameReference;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.StatementTraits;
@@ -118,7 +118,7 @@ final class LoadedRows {
               .anyMatch(each -> each.column().equalsIgnoreCase(target.name()))) {
         inputs.put(target.name(), i);
       } else {
-        Column column = table.columns().get(InsertTarget.position(table, target.name()));
+        Column column = table.columns().get(InsertPlanner.position(table, target.name()));
         begin(column.name(), columns);
         pieces.add(
             new Piece(

@@ -3,7 +3,7 @@ package io.arrowraft.sql.execute.local;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.execute.local.access.ScanHints;
 import io.arrowraft.sql.execute.local.runtime.SortComparators;
-import io.arrowraft.sql.optimize.SessionCall;
+import io.arrowraft.sql.plan.SessionCall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.arrowraft.sql.execute.local.access.StoredSizes;
 import io.arrowraft.sql.execute.local.runtime.LocalCursor;
 import io.arrowraft.sql.execute.local.runtime.LocalRow;
 import io.arrowraft.sql.optimize.CatalystSetup;
-import io.arrowraft.sql.optimize.QueryPlan;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.StatementContext;

@@ -18,7 +18,7 @@ import io.arrowraft.sql.execute.route.analytical.AnalyticalRun;
 import io.arrowraft.sql.execute.route.analytical.AnalyticsQueue;
 import io.arrowraft.sql.execute.route.analytical.PlanBinder;
 import io.arrowraft.sql.optimize.CatalystSetup;
-import io.arrowraft.sql.optimize.QueryPlan;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.ArrowBatches;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.EngineContext;

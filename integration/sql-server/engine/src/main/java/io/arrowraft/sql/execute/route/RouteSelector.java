@@ -7,7 +7,7 @@ import io.arrowraft.keys.KeyRange;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.local.LocalExecutor;
-import io.arrowraft.sql.optimize.QueryPlan;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.List;
 import java.util.Locale;

@@ -5,7 +5,7 @@ import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
 import io.arrowraft.spark.planner.options.TableProperty;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.optimize.WritePlan.OnDuplicate;
+import io.arrowraft.sql.plan.WritePlan.OnDuplicate;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.Privilege;

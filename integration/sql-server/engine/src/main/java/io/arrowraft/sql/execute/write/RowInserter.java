@@ -7,7 +7,7 @@ import io.arrowraft.rows.KeyedRow;
 import io.arrowraft.rows.TableWriteBatch;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
-import io.arrowraft.sql.optimize.WritePlan.OnDuplicate;
+import io.arrowraft.sql.plan.WritePlan.OnDuplicate;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.ColumnValue;

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.execute.write;
 
 import io.arrowraft.rows.KeyedRow;
-import io.arrowraft.sql.optimize.WritePlan.ColumnInput;
+import io.arrowraft.sql.plan.WritePlan.ColumnInput;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.NestedValues;
 import java.util.Arrays;

@@ -2,9 +2,9 @@ package io.arrowraft.sql.execute.write;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.execute.route.QueryRouter;
-import io.arrowraft.sql.optimize.BoundStatement;
-import io.arrowraft.sql.optimize.QueryPlan;
-import io.arrowraft.sql.optimize.WritePlan;
+import io.arrowraft.sql.plan.BoundStatement;
+import io.arrowraft.sql.plan.QueryPlan;
+import io.arrowraft.sql.plan.WritePlan;
 import io.arrowraft.sql.result.UpdateResult;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ import io.arrowraft.sql.command.ddl.table.ElementSpec.IndexSpec;
 import io.arrowraft.sql.command.ddl.table.ElementSpec.PrimaryKeySpec;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
-import io.arrowraft.sql.optimize.QueryPlan;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.TableName;

@@ -2,10 +2,10 @@ package io.arrowraft.sql.command.ddl.view;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
+import io.arrowraft.sql.bind.analysis.MappedColumnUses;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.command.ddl.apply.SchemaExecutor;
 import io.arrowraft.sql.expression.collation.CollationRule;
-import io.arrowraft.sql.optimize.MappedColumnUses;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.collation.Collation;

@@ -5,7 +5,7 @@ import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.limit.ValueBudget;
-import io.arrowraft.sql.optimize.ParameterSlot;
+import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
 import java.util.ArrayList;

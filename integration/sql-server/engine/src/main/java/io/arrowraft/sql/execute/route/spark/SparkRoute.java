@@ -20,7 +20,7 @@ import io.arrowraft.sql.expression.limit.ExpressionLimits.Limited;
 import io.arrowraft.sql.expression.limit.LikeRules;
 import io.arrowraft.sql.expression.limit.MeteredAggregate;
 import io.arrowraft.sql.expression.limit.ValueBudget;
-import io.arrowraft.sql.optimize.QueryPlan;
+import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.QueryResult;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
