@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  */
 record ModuleRule(
     String module, Set<String> modules, List<Library> libraries, boolean allowsOtherLibraries) {
-  static final Path ROOT = SourceTree.resolve("");
+  static final Path ROOT = SourceTree.root();
 
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| `([a-z/-]+)` \\|[^|\\n]*\\|([^|\\n]*)\\|([^|\\n]*)\\|$");
