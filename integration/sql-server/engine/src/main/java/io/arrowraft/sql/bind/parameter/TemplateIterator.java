@@ -37,8 +37,8 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
 
   private final Function<String, SqlValue> variables;
 
-  /** The latest type of each column in the rows of an {@code INSERT}, which is given to NULL. */
-  private final Map<Integer, DataType> rowTypes = new HashMap<>();
+  /** The latest value other than NULL of each column in the rows of an {@code INSERT}. */
+private final Map<Integer, Parameter> latestRowValues = new HashMap<>();
 
   private final Iterator<LiftedStatement> rows;
 
@@ -98,7 +98,7 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
   private Parameter parameter(Slot slot) {
     SqlValue value = valueOf(slot.source());
     if (slot.position() == Position.ROW_VALUE) {
-      value = asRowValue(value, slot.listIndex());
+      return rowValue(slot, value);
     }
     boolean isStringArgument =
         slot.source() instanceof ValueSource.Placeholder && value.value() instanceof UTF8String;
@@ -107,14 +107,28 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
     return new Parameter(value, slot.position(), decimalOperand, originOf(slot, value));
   }
 
-  private static ConstantOrigin originOf(Slot slot, SqlValue value) {
+  /** NULL takes the type and the origin of the column's previous value, so that rows share a plan. */
+private Parameter rowValue(Slot slot, SqlValue value) {
+  if (value.value() != null) {
+    Parameter parameter = rowParameter(widened(value), originOf(slot, value));
+    latestRowValues.put(slot.listIndex(), parameter);
+    return parameter;
+  }
+  Parameter latest = latestRowValues.get(slot.listIndex());
+  return latest == null ? rowParameter(SqlValue.NULL, ConstantOrigin.ORDINARY) : rowParameter(latest.value().withoutValue(), latest.origin());
+}
+
+private static Parameter rowParameter(SqlValue value, ConstantOrigin origin) {
+  return new Parameter(value, Position.ROW_VALUE, /* decimalOperand= */ false, origin);
+}
+
+private static ConstantOrigin originOf(Slot slot, SqlValue value) {
     if (slot.source() instanceof ValueSource.Variable) {
       return ConstantOrigin.VARIABLE;
-    } else if (slot.position() == Position.ROW_VALUE) {
-      return ConstantOrigin.ORDINARY;
-    } else if (slot.source() instanceof LiteralValue.Binary binary && !binary.numeric()) {
-      return ConstantOrigin.BINARY_STRING;
-    }
+    } else if (value.value() instanceof byte[]) {
+ boolean isHexadecimal = slot.source() instanceof LiteralValue.Binary binary && binary.numeric();
+ return isHexadecimal ? ConstantOrigin.ORDINARY : ConstantOrigin.BINARY_STRING;
+} else if (slot.position() == Position.ROW_VALUE) { return ConstantOrigin.ORDINARY; }
     boolean isTimeArgument =
         slot.source() instanceof ValueSource.Placeholder
             && value.value() instanceof UTF8String string
@@ -126,20 +140,15 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
    * Widens the type of a value that is only converted to its column's type, so that rows share a
    * plan. A decimal keeps its scale, which shows when it is stored as a string.
    */
-  private SqlValue asRowValue(SqlValue value, int column) {
-    if (value.value() == null) {
-      return new SqlValue(null, rowTypes.getOrDefault(column, DataTypes.NullType));
-    }
-    SqlValue wide = value;
+  private static SqlValue widened(SqlValue value) {
     if (value.type().equals(DataTypes.IntegerType)) {
-      wide = SqlValue.of((int) value.value());
+      return SqlValue.of((int) value.value());
     } else if (value.type() instanceof DecimalType type) {
       DecimalType widest = new DecimalType(DecimalType.MAX_PRECISION(), type.scale());
       BigDecimal number = ((Decimal) value.value()).toJavaBigDecimal();
-      wide = new SqlValue(Decimal.apply(number, widest.precision(), type.scale()), widest);
+      return new SqlValue(Decimal.apply(number, widest.precision(), type.scale()), widest);
     }
-    rowTypes.put(column, wide.type());
-    return wide;
+    return value;
   }
 
   private boolean isRelativeDate(SqlValue value) {

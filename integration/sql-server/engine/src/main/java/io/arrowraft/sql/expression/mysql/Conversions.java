@@ -148,7 +148,7 @@ final class Conversions {
   }
 
   /** Only a literal such as {@code 0x41} is the number 65. Other binary strings are parsed. */
-  private static boolean mayBeHexadecimalLiteral(Expression value) {
+  static boolean mayBeHexadecimalLiteral(Expression value) {
     return isBinary(value)
         && isConstant(value)
         && value.children().isEmpty()
