@@ -3,6 +3,7 @@ package io.arrowraft.cli.architecture;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
@@ -86,6 +87,40 @@ class PackageRulesIT {
         .dependOnClassesThat(
             resideInAnyPackage("io.arrowraft.spark..")
                 .and(DescribedPredicate.not(resideInAnyPackage("io.arrowraft.spark.planner.."))))
+        .check(classes);
+  }
+
+  /** The stages pass plans to each other, and the packages that they share know none of them. */
+  @Test
+  void stagesOfAStatementDependOnEachOtherInOneDirection() {
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("command")
+        .definedBy("io.arrowraft.sql.command..")
+        .layer("execute")
+        .definedBy("io.arrowraft.sql.execute..")
+        .layer("prepare")
+        .definedBy("io.arrowraft.sql.prepare..")
+        .layer("bind")
+        .definedBy("io.arrowraft.sql.bind..")
+        .layer("optimize")
+        .definedBy("io.arrowraft.sql.optimize..")
+        .layer("shared")
+        .definedBy(
+            "io.arrowraft.sql.plan..",
+            "io.arrowraft.sql.catalog..",
+            "io.arrowraft.sql.expression..",
+            "io.arrowraft.sql.session..")
+        .whereLayer("execute")
+        .mayOnlyAccessLayers("prepare", "optimize", "shared")
+        .whereLayer("prepare")
+        .mayOnlyAccessLayers("bind", "optimize", "shared")
+        .whereLayer("bind")
+        .mayOnlyAccessLayers("optimize", "shared")
+        .whereLayer("optimize")
+        .mayOnlyAccessLayers("shared")
+        .whereLayer("shared")
+        .mayNotAccessAnyLayer()
         .check(classes);
   }
 

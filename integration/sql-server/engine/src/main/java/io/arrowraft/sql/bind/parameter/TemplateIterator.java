@@ -38,7 +38,7 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
   private final Function<String, SqlValue> variables;
 
   /** The latest value other than NULL of each column in the rows of an {@code INSERT}. */
-private final Map<Integer, Parameter> latestRowValues = new HashMap<>();
+  private final Map<Integer, Parameter> latestRowValues = new HashMap<>();
 
   private final Iterator<LiftedStatement> rows;
 
@@ -107,28 +107,35 @@ private final Map<Integer, Parameter> latestRowValues = new HashMap<>();
     return new Parameter(value, slot.position(), decimalOperand, originOf(slot, value));
   }
 
-  /** NULL takes the type and the origin of the column's previous value, so that rows share a plan. */
-private Parameter rowValue(Slot slot, SqlValue value) {
-  if (value.value() != null) {
-    Parameter parameter = rowParameter(widened(value), originOf(slot, value));
-    latestRowValues.put(slot.listIndex(), parameter);
-    return parameter;
+  /**
+   * NULL takes the type and the origin of the column's previous value, so that rows share a plan.
+   */
+  private Parameter rowValue(Slot slot, SqlValue value) {
+    if (value.value() != null) {
+      Parameter parameter = rowParameter(widened(value), originOf(slot, value));
+      latestRowValues.put(slot.listIndex(), parameter);
+      return parameter;
+    }
+    Parameter latest = latestRowValues.get(slot.listIndex());
+    return latest == null
+        ? rowParameter(SqlValue.NULL, ConstantOrigin.ORDINARY)
+        : rowParameter(latest.value().withoutValue(), latest.origin());
   }
-  Parameter latest = latestRowValues.get(slot.listIndex());
-  return latest == null ? rowParameter(SqlValue.NULL, ConstantOrigin.ORDINARY) : rowParameter(latest.value().withoutValue(), latest.origin());
-}
 
-private static Parameter rowParameter(SqlValue value, ConstantOrigin origin) {
-  return new Parameter(value, Position.ROW_VALUE, /* decimalOperand= */ false, origin);
-}
+  private static Parameter rowParameter(SqlValue value, ConstantOrigin origin) {
+    return new Parameter(value, Position.ROW_VALUE, /* decimalOperand= */ false, origin);
+  }
 
-private static ConstantOrigin originOf(Slot slot, SqlValue value) {
+  private static ConstantOrigin originOf(Slot slot, SqlValue value) {
     if (slot.source() instanceof ValueSource.Variable) {
       return ConstantOrigin.VARIABLE;
     } else if (value.value() instanceof byte[]) {
- boolean isHexadecimal = slot.source() instanceof LiteralValue.Binary binary && binary.numeric();
- return isHexadecimal ? ConstantOrigin.ORDINARY : ConstantOrigin.BINARY_STRING;
-} else if (slot.position() == Position.ROW_VALUE) { return ConstantOrigin.ORDINARY; }
+      boolean isHexadecimal =
+          slot.source() instanceof LiteralValue.Binary binary && binary.numeric();
+      return isHexadecimal ? ConstantOrigin.ORDINARY : ConstantOrigin.BINARY_STRING;
+    } else if (slot.position() == Position.ROW_VALUE) {
+      return ConstantOrigin.ORDINARY;
+    }
     boolean isTimeArgument =
         slot.source() instanceof ValueSource.Placeholder
             && value.value() instanceof UTF8String string

@@ -93,9 +93,14 @@ public final class ColumnConversion {
     } else if (from instanceof StringType) {
       return value;
     } else if (from instanceof BinaryType) {
-      if (target.is("bit")) { return value; }
- // 0x41 is 65. Other bytes are parsed like a string, and not as a double, which would lose digits.
- return MySqlFunctions.mayBeHexadecimalLiteral(value) ? MySqlFunctions.number(value) : text(value);
+      if (target.is("bit")) {
+        return value;
+      }
+      // 0x41 is 65. Other bytes are parsed like a string, and not as a double, which would lose
+      // digits.
+      return MySqlFunctions.mayBeHexadecimalLiteral(value)
+          ? MySqlFunctions.number(value)
+          : text(value);
     } else if (from instanceof DatetimeType) {
       return target.is("year")
           ? MySqlFunctions.call("year", List.of(value))

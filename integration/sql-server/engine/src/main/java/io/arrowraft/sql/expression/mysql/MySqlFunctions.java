@@ -235,6 +235,8 @@ public final class MySqlFunctions {
     return node;
   }
 
- /** Returns whether a value may have been written like {@code 0x41}, which is also a number. */
- public static boolean mayBeHexadecimalLiteral(Expression value) { return Conversions.mayBeHexadecimalLiteral(value); }
+  /** Returns whether a value may have been written like {@code 0x41}, which is also a number. */
+  public static boolean mayBeHexadecimalLiteral(Expression value) {
+    return Conversions.mayBeHexadecimalLiteral(value);
+  }
 }

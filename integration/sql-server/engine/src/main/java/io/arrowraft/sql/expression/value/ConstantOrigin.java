@@ -17,7 +17,10 @@ public enum ConstantOrigin {
   TIME_ARGUMENT,
   /** After {@code SET @a = 0x41}, {@code @a + 0} is 0, whereas {@code 0x41 + 0} is 65. */
   VARIABLE,
-  /** Like a variable, {@code _binary 'A'} or a binary argument is a string and not the digits of a number. */
+  /**
+   * Like a variable, {@code _binary 'A'} or a binary argument is a string and not the digits of a
+   * number.
+   */
   BINARY_STRING;
 
   private static final TreeNodeTag<ConstantOrigin> TAG =
