@@ -5,16 +5,15 @@
  * <h2>The path of a statement</h2>
  *
  * <ol>
- *   <li>{@code text} splits it into tokens.
- *   <li>{@code SqlSession} passes it to {@code account}, {@code control}, {@code metadata} or
- *       {@code ddl} if it is one of their commands.
- *   <li>Otherwise {@code prepare} replaces its literals with parameters and finds or builds its
- *       plan. In MySQL's dialect, {@code syntax} parses it and {@code bind} resolves it; in
- *       Spark's, Catalyst does. Both use {@code catalog} for tables, {@code dialect} for functions
- *       and {@code limit} for their memory and time.
- *   <li>{@code route} runs a query in the server ({@code execute}), in the coprocessors or on
- *       Spark. {@code write} applies DML.
- *   <li>{@code StatementRun} commits or undoes it, using the state in {@code session}.
+ *   <li>{@code SqlSession} passes it to the dispatcher in {@code command}, which parses DDL and
+ *       commands and selects their implementation. They skip the next three steps.
+ *   <li>{@code prepare} replaces the literals of a query or DML with parameters, and looks up its
+ *       plan in the cache.
+ *   <li>On a miss, {@code bind} resolves the names and types of its syntax tree, using {@code
+ *       catalog} and {@code expression}, and {@code optimize} rewrites the result.
+ *   <li>{@code execute} runs the plan in the server, in the coprocessors or on Spark.
+ *   <li>The {@code StatementRun}, which {@code StatementLauncher} has started, commits or undoes
+ *       the statement, using the state in {@code session}.
  * </ol>
  *
  * <p>Invariants:
