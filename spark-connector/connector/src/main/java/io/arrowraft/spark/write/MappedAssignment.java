@@ -12,12 +12,10 @@ import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.StructsToJson;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.unsafe.types.UTF8String;
-import scala.Option;
+import org.apache.spark.sql.types.ObjectType;
 
 /**
  * Writes a value that already has a column's stored type to a column that Spark sees in a converted
@@ -48,25 +46,15 @@ public final class MappedAssignment {
     if (value.dataType().equals(DataTypes.TimestampNTZType)
         && cast.dataType().equals(DataTypes.TimestampType)) {
       List<Expression> arguments =
-          List.of(
-              value, Literal.create(DateTimeUtils.getZoneId(zone).getId(), DataTypes.StringType));
-      return new StaticInvoke(
-          MappedAssignment.class,
-          DataTypes.TimestampType,
-          "exactInstant",
-          Trees.seq(arguments),
-          Trees.seq(List.of()),
-          true,
-          false,
-          true,
-          Option.empty());
+          List.of(value, new Literal(DateTimeUtils.getZoneId(zone), new ObjectType(ZoneId.class)));
+      return Trees.staticCall(
+          MappedAssignment.class, "exactInstant", DataTypes.TimestampType, arguments);
     }
     return conversion;
   }
 
   /** Converts a local time to an instant, both in microseconds. Called by generated code. */
-  public static long exactInstant(long localMicros, UTF8String zoneId) {
-    ZoneId zone = ZoneId.of(zoneId.toString());
+  public static long exactInstant(long localMicros, ZoneId zone) {
     LocalDateTime local = DateTimeUtils.microsToLocalDateTime(localMicros);
     if (zone.getRules().getValidOffsets(local).isEmpty()) {
       throw TikvException.of(

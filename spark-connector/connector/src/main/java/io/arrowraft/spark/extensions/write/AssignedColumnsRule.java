@@ -5,14 +5,10 @@ import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.NativeColumn;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.plans.logical.MergeRows;
-import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.WriteDelta;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.connector.write.RowLevelOperationTable;
@@ -47,7 +43,9 @@ public final class AssignedColumnsRule extends Rule<LogicalPlan> {
             List.of(write.query().schema().fieldNames()),
             read,
             NativeColumn.of(table.tableSchema()));
-    return rows.converted.isEmpty() ? node : node.mapChildren(rows::marked);
+    return rows.converted.isEmpty()
+        ? node
+        : node.mapChildren(query -> WrittenValues.map(query, rows::marked));
   }
 
   /**
@@ -58,27 +56,7 @@ public final class AssignedColumnsRule extends Rule<LogicalPlan> {
    */
   private record ChangedRows(
       List<String> names, AttributeSet target, List<NativeColumn> converted) {
-    LogicalPlan marked(LogicalPlan query) {
-      if (query instanceof Project update) {
-        List<Expression> values = marked(Trees.list(update.expressions()));
-        List<NamedExpression> columns = new ArrayList<>();
-        for (Expression value : values) {
-          columns.add(
-              value instanceof NamedExpression named
-                  ? named
-                  : Trees.alias(value, names.get(columns.size())));
-        }
-        return new Project(Trees.seq(columns), update.child());
-      }
-      return query.mapExpressions(
-          clause ->
-              clause instanceof MergeRows.Keep keep
-                  ? Trees.copy(
-                      clause, Map.of("output", old -> Trees.seq(marked(Trees.list(keep.output())))))
-                  : clause);
-    }
-
-    private List<Expression> marked(List<Expression> row) {
+    List<Expression> marked(List<Expression> row) {
       List<Expression> marked = new ArrayList<>(row);
       for (NativeColumn stored : converted) {
         String name = stored.column().name();

@@ -5,13 +5,10 @@ import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.write.MappedAssignment;
 import io.arrowraft.table.TableSchema;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
-import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.plans.logical.MergeRows;
 import org.apache.spark.sql.catalyst.plans.logical.RowLevelWrite;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.rules.Rule;
@@ -33,22 +30,16 @@ public final class MappedAssignmentRule extends Rule<LogicalPlan> {
         || !(relation.table() instanceof TikvTable table)) {
       return node;
     }
+    String[] names = write.query().schema().fieldNames();
     return node.mapChildren(
-        query -> query.mapExpressions(output -> rewriteOutput(table.tableSchema(), query, output)));
+        query -> WrittenValues.map(query, row -> assignedRow(table.tableSchema(), names, row)));
   }
 
-  /** Rewrites a column of a projection, or all columns of a clause of {@code MERGE}. */
-  private static Expression rewriteOutput(TableSchema table, LogicalPlan query, Expression output) {
-    if (output instanceof MergeRows.Keep clause) {
-      String[] names = query.schema().fieldNames();
-      List<Expression> values = Trees.list(clause.output());
-      List<Expression> row =
-          IntStream.range(0, values.size())
-              .mapToObj(index -> assigned(table, names[index], values.get(index)))
-              .toList();
-      return Trees.copy(output, Map.of("output", old -> Trees.seq(row)));
-    }
-    return output instanceof Alias column ? assigned(table, column.name(), output) : output;
+  private static List<Expression> assignedRow(
+      TableSchema table, String[] names, List<Expression> row) {
+    return IntStream.range(0, row.size())
+        .mapToObj(index -> assigned(table, names[index], row.get(index)))
+        .toList();
   }
 
   private static Expression assigned(TableSchema table, String name, Expression value) {

@@ -132,16 +132,7 @@ public final class CollationCalls {
   }
 
   private static Expression call(String method, DataType type, Expression... arguments) {
-    return new StaticInvoke(
-        CollationCalls.class,
-        type,
-        method,
-        Trees.seq(List.of(arguments)),
-        Trees.seq(List.of()),
-        true,
-        false,
-        true,
-        Option.empty());
+    return Trees.staticCall(CollationCalls.class, method, type, List.of(arguments));
   }
 
   public static byte[] sortKey(UTF8String text, UTF8String collation) {

@@ -16,6 +16,7 @@ import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
@@ -170,5 +171,23 @@ public final class Trees {
   public static AttributeReference attribute(String name, DataType type, boolean nullable) {
     return new AttributeReference(
         name, type, nullable, Metadata.empty(), NamedExpression.newExprId(), seq(List.of()));
+  }
+
+  /**
+   * Creates a call of a deterministic static method that never returns null. The call is NULL if an
+   * argument is.
+   */
+  public static Expression staticCall(
+      Class<?> owner, String method, DataType resultType, List<Expression> arguments) {
+    return new StaticInvoke(
+        owner,
+        resultType,
+        method,
+        seq(arguments),
+        /* inputTypes= */ seq(List.of()),
+        /* propagateNull= */ true,
+        /* returnNullable= */ false,
+        /* isDeterministic= */ true,
+        /* scalarFunction= */ Option.empty());
   }
 }

@@ -19,6 +19,10 @@ import org.apache.spark.sql.types.StructField;
 public record HiddenColumn(
     String name, int position, DataType type, ColumnSource source, String comment)
     implements MetadataColumn {
+  // Offsets from the position of the row id, which is reserved even if the table has none.
+  private static final int COMMIT_TS_OFFSET = 1;
+  private static final int REGION_ID_OFFSET = 2;
+
   /**
    * Returns a table's metadata columns: {@code _row_id} (only without a primary key), {@code
    * _commit_ts} and {@code _region_id}.
@@ -39,14 +43,14 @@ public record HiddenColumn(
     all.add(
         new HiddenColumn(
             commitTimestamp(table),
-            first + 1,
+            first + COMMIT_TS_OFFSET,
             DataType.BIGINT,
             ColumnSource.Metadata.COMMIT_TS,
             "Commit timestamp of the row's last write"));
     all.add(
         new HiddenColumn(
             freeName(table, "_region_id"),
-            first + 2,
+            first + REGION_ID_OFFSET,
             DataType.BIGINT,
             ColumnSource.Metadata.REGION_ID,
             "Id of the region from which the row was read"));
@@ -55,7 +59,7 @@ public record HiddenColumn(
 
   /** Returns the first position after those of these columns. */
   static int endPosition(TableSchema table) {
-    return RowIdColumn.position(table) + 3;
+    return of(table).stream().mapToInt(HiddenColumn::position).max().orElseThrow() + 1;
   }
 
   /** Returns the name of the commit timestamp column. */

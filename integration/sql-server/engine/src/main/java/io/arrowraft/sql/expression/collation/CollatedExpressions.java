@@ -4,6 +4,7 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
@@ -155,16 +156,7 @@ record CollatedExpressions(Derivations collations) {
   private static Expression locate(StaticInvoke call, Collation collation) {
     List<Expression> arguments = new ArrayList<>(list(call.children()));
     arguments.add(new Literal(UTF8String.fromString(collation.sqlName()), DataTypes.StringType));
-    return new StaticInvoke(
-        call.staticObject(),
-        call.dataType(),
-        call.functionName(),
-        seq(arguments),
-        seq(List.of()),
-        true,
-        false,
-        true,
-        Option.empty());
+    return Trees.staticCall(call.staticObject(), call.functionName(), call.dataType(), arguments);
   }
 
   /** Converts the first {@code count} children if they have a common collation. */

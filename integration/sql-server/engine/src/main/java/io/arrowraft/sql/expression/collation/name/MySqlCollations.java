@@ -1,7 +1,7 @@
 package io.arrowraft.sql.expression.collation.name;
 
-import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.TableProperties;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.table.collation.Collation;
@@ -17,7 +17,6 @@ import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.unsafe.types.UTF8String;
-import scala.Option;
 
 /**
  * Resolves MySQL's names of collations and character sets. An empty result is the comparison of
@@ -142,16 +141,8 @@ public final class MySqlCollations {
   private static Expression call(String method, Expression text, String name) {
     Expression standard =
         new Literal(UTF8String.fromString(nameOf(named(name))), DataTypes.StringType);
-    return new StaticInvoke(
-        MySqlCollations.class,
-        DataTypes.StringType,
-        method,
-        seq(List.of(text, standard)),
-        seq(List.of()),
-        true,
-        false,
-        true,
-        Option.empty());
+    return Trees.staticCall(
+        MySqlCollations.class, method, DataTypes.StringType, List.of(text, standard));
   }
 
   /** Evaluates {@link #collate}, for the constants that are computed during analysis. */
