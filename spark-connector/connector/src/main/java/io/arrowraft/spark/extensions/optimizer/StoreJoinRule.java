@@ -7,6 +7,7 @@ import io.arrowraft.spark.planner.join.PipelinePlanner;
 import io.arrowraft.spark.planner.join.PlannedRows;
 import io.arrowraft.spark.planner.optimizer.PartialAggregate;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
+import io.arrowraft.spark.planner.pipeline.PipelineEstimate;
 import io.arrowraft.spark.planner.pipeline.PipelineScan;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.scan.ScanRelations;
@@ -63,7 +64,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
         || !plan.containsPattern(TreePattern.JOIN())) {
       return plan;
     }
-    return rewrite(plan, new PipelinePlanner(plan, false), /* joinsLargeScan= */ false);
+    return rewrite(plan, PipelinePlanner.withoutHostOperators(plan), /* joinsLargeScan= */ false);
   }
 
   /**
@@ -181,7 +182,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
       return Optional.empty();
     }
     Optional<PlannedRows> rows = planner.vectorized(branch);
-    return rows.flatMap(found -> PipelinePlanner.split(aggregate, found))
+    return rows.flatMap(found -> Aggregations.split(aggregate, found))
         .flatMap(
             split ->
                 relation(
@@ -204,36 +205,58 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
         .flatMap(
             original -> {
               PipelineScan scan = new PipelineScan(rows.pipeline(), rows.output(), original);
-              return pays(scan)
+              return shouldPushDown(scan)
                   ? Optional.of(PipelinePlanner.relation(scan, rows.output(), original))
                   : Optional.empty();
             });
   }
 
-  private static boolean pays(PipelineScan scan) {
-    Pipeline root = scan.pipeline();
-    List<TikvScan> scans = root.scans();
-    long largest = scans.stream().mapToLong(TikvScan::estimateRowsRead).max().orElseThrow();
-    boolean inTasks = scan.estimate().runsInStores();
-    return root.tree()
-            .flatMap(each -> each.steps().stream())
-            .allMatch(step -> isLinear(step, largest))
-        && root.rows() * REDUCTION_MIN <= largest
-        && scan.estimate().rowsReceived() - (inTasks ? scan.estimate().rows() : 0)
-            <= scans.get(0).pipelineInput().options().joinsRowsMax()
-        && scans.stream()
-            .skip(inTasks ? 1 : 0)
-            .allMatch(each -> each.pipelineInput().suitsDriver());
+  private static boolean shouldPushDown(PipelineScan scan) {
+    Pipeline pipeline = scan.pipeline();
+    long largestTableRows =
+        pipeline.scans().stream().mapToLong(TikvScan::estimateRowsRead).max().orElseThrow();
+    return hasLinearCost(pipeline, largestTableRows)
+        && reducesRows(pipeline, largestTableRows)
+        && fitsDriver(scan);
   }
 
   /**
-   * Returns whether a step's work is at most proportional to the largest table. Executors scale.
+   * Returns whether the work is at most proportional to the largest table. A many-to-many join, or
+   * one without keys such as {@code ON a.x < b.y}, is left to the executors, which scale.
    */
-  private static boolean isLinear(Pipeline.Step step, long largest) {
-    return step.rows() <= (double) FAN_OUT_MAX * largest
-        && !(step.operator() instanceof PlanStep.HashJoin join
-            && join.probeKeys().isEmpty()
-            && step.build().orElseThrow().rows().rows() > 1);
+  private static boolean hasLinearCost(Pipeline pipeline, long largestTableRows) {
+    double rowsMax = (double) FAN_OUT_MAX * largestTableRows;
+    return pipeline
+        .tree()
+        .flatMap(part -> part.steps().stream())
+        .allMatch(step -> step.rows() <= rowsMax && !isCrossProduct(step));
+  }
+
+  private static boolean isCrossProduct(Pipeline.Step step) {
+    return step.operator() instanceof PlanStep.HashJoin join
+        && join.probeKeys().isEmpty()
+        && step.build().orElseThrow().pipeline().rows() > 1;
+  }
+
+  /**
+   * Returns whether Spark receives far fewer rows, which it does not for {@code SELECT * FROM sales
+   * JOIN item ...}.
+   */
+  private static boolean reducesRows(Pipeline pipeline, long largestTableRows) {
+    return pipeline.rows() * REDUCTION_MIN <= largestTableRows;
+  }
+
+  /**
+   * Returns whether the driver reads few rows. If the stores run the joins, tasks read the probe
+   * side and its result, so only the build sides count.
+   */
+  private static boolean fitsDriver(PipelineScan scan) {
+    PipelineEstimate estimate = scan.estimate();
+    List<TikvScan> scans = scan.pipeline().scans();
+    List<TikvScan> driverScans = estimate.runsInStores() ? scans.subList(1, scans.size()) : scans;
+    double driverRows = estimate.rowsReceived() - (estimate.runsInStores() ? estimate.rows() : 0);
+    return driverRows <= scans.get(0).pipelineInput().options().joinsRowsMax()
+        && driverScans.stream().allMatch(input -> input.pipelineInput().suitsDriver());
   }
 
   /**

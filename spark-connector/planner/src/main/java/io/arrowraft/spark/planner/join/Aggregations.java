@@ -10,14 +10,12 @@ import io.arrowraft.spark.planner.optimizer.PartialAggregate;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.pushdown.TikvAggregates;
-import io.arrowraft.table.DataType;
+import io.arrowraft.spark.planner.scan.ScanRelations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.apache.spark.sql.catalyst.expressions.Alias;
+import java.util.function.Function;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.MakeDecimal;
@@ -33,35 +31,33 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Sum;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
-/** Translates aggregations. Its methods throw {@link NotPushableException}. */
+/**
+ * Translates aggregations. {@code SELECT city, SUM(total) / COUNT(id) FROM orders GROUP BY city}
+ * becomes groups with a column for the key and for each call, and expressions that compute the
+ * select list from these columns.
+ *
+ * <p>A translation throws {@link NotPushableException} if the engine lacks a function.
+ */
 public final class Aggregations {
-  /** The assumed number of rows per group if a key has no statistics. */
-  static final int ROWS_PER_GROUP = 10;
 
   private static final Map<Class<?>, AggregateFunction> FUNCTIONS =
       Map.of(
-          Sum.class,
-          AggregateFunction.SUM,
-          Count.class,
-          AggregateFunction.COUNT,
-          Min.class,
-          AggregateFunction.MIN,
-          Max.class,
-          AggregateFunction.MAX,
-          First.class,
-          AggregateFunction.FIRST,
-          BitAndAgg.class,
-          AggregateFunction.BIT_AND,
-          BitOrAgg.class,
-          AggregateFunction.BIT_OR,
-          BitXorAgg.class,
-          AggregateFunction.BIT_XOR);
+          Sum.class, AggregateFunction.SUM,
+          Count.class, AggregateFunction.COUNT,
+          Min.class, AggregateFunction.MIN,
+          Max.class, AggregateFunction.MAX,
+          First.class, AggregateFunction.FIRST,
+          BitAndAgg.class, AggregateFunction.BIT_AND,
+          BitOrAgg.class, AggregateFunction.BIT_OR,
+          BitXorAgg.class, AggregateFunction.BIT_XOR);
 
   /** The groups of an aggregation, and the expressions that compute its output from them. */
   record Groups(PlannedRows rows, List<NamedExpression> results) {}
 
-  private record Call(AggregateCall call, boolean distinct) {}
+  /** A translated aggregate function, and whether its argument is {@code DISTINCT}. */
+  record Call(AggregateCall call, boolean distinct) {}
 
   private final PlannedRows input;
   private final boolean floatingSum;
@@ -70,39 +66,66 @@ public final class Aggregations {
   private final List<Attribute> columns = new ArrayList<>();
   private final List<Call> calls = new ArrayList<>();
 
-  private Aggregations(Aggregate aggregate, PlannedRows input, boolean floatingSum) {
+  private Aggregations(Aggregate aggregate, PlannedRows input) {
     this.input = input;
-    this.floatingSum = floatingSum;
+    this.floatingSum = allowsFloatingSum(aggregate);
     expressions = input.translator();
     keys = Trees.list(aggregate.groupingExpressions());
-    keys.forEach(key -> columns.add(PlannedRows.named(key).toAttribute()));
-  }
-
-  /** Appends the partial half of an aggregation to its input. */
-  public static PlannedRows partial(PartialAggregate split, PlannedRows input) {
-    List<String> names = input.output().stream().map(Attribute::name).toList();
-    Pipeline pipeline =
-        input.then(
-            split.step(), "partial " + describe(split.step(), names), groups(input, split.keys()));
-    return input.with(pipeline, split.output(), split.keys());
+    keys.forEach(key -> columns.add(Columns.named(key).toAttribute()));
   }
 
   /**
-   * Plans an aggregation in one step.
-   *
-   * @param isMerge whether its input has partial results, which {@code EXPLAIN} has described
+   * Divides an aggregation into a partial and a merging phase, or returns empty if that is
+   * impossible.
    */
-  static Groups complete(
-      Aggregate aggregate, PlannedRows input, boolean floatingSum, boolean isMerge) {
-    Aggregations plan = new Aggregations(aggregate, input, floatingSum);
+  public static Optional<PartialAggregate> split(Aggregate aggregate, PlannedRows input) {
+    return NotPushableException.attempt(
+        () -> new PartialAggregate(aggregate, input.translator(), allowsFloatingSum(aggregate)));
+  }
+
+  /** Appends the partial phase of an aggregation to its input. */
+  public static PlannedRows partial(PartialAggregate split, PlannedRows input) {
+
+    Pipeline pipeline =
+        input
+            .pipeline()
+            .then(
+                split.step(),
+                "partial " + describe(split.step(), input),
+                Cardinalities.ofGroups(input, split.keys()));
+    return input.derive(pipeline, split.output(), split.keys());
+  }
+
+  /** Plans an aggregation of rows that have not been aggregated yet. */
+  static Groups inOnePhase(Aggregate aggregate, PlannedRows input) {
+    return new Aggregations(aggregate, input).plan(aggregate, step -> describe(step, input));
+  }
+
+  /**
+   * Plans an aggregation of partial results, whose functions {@code EXPLAIN} has already listed.
+   */
+  static Groups merge(Aggregate aggregate, PlannedRows partial) {
+    return new Aggregations(aggregate, partial).plan(aggregate, step -> "final aggregate");
+  }
+
+  private Groups plan(
+      Aggregate aggregate, Function<PlanStep.PartialAggregation, String> description) {
     List<NamedExpression> results = new ArrayList<>();
     for (NamedExpression result : Trees.list(aggregate.aggregateExpressions())) {
-      Expression value =
-          plan.overGroups(result instanceof Alias alias ? alias.child() : (Expression) result);
+      Expression value = overGroups(Columns.valueOf(result));
       results.add(value.equals(result) ? result : Trees.alias(value, result.toAttribute()));
     }
-    NotPushableException.unless(!plan.columns.isEmpty(), "it has no keys and no aggregates");
-    return new Groups(input.with(plan.pipeline(isMerge), plan.columns, plan.keys), results);
+    NotPushableException.unless(!columns.isEmpty(), "it has no keys and no aggregates");
+
+    var groupBy = keys.stream().map(expressions::translate).map(TikvAggregates::groupKey).toList();
+    var step = new PlanStep.PartialAggregation(groupBy, calls.stream().map(Call::call).toList());
+    String text = description.apply(step);
+    double rows = Cardinalities.ofGroups(input, keys);
+    Pipeline.Aggregated groups =
+        calls.stream().anyMatch(Call::distinct)
+            ? new DistinctAggregation(groupBy, calls).plan(input.pipeline(), text, rows)
+            : new Pipeline.Aggregated(input.pipeline(), step, text, rows);
+    return new Groups(input.derive(Pipeline.of(groups), columns, keys), results);
   }
 
   /** Replaces the keys and the aggregate functions in an expression with columns of the groups. */
@@ -111,11 +134,11 @@ public final class Aggregations {
         && decimal.child() instanceof AggregateExpression call
         && call.aggregateFunction() instanceof Sum sum
         && sum.child() instanceof UnscaledValue unscaled) {
-      return add(call, unscaled.child(), node); // The engine sums decimals as longs by itself.
+      return addCall(call, unscaled.child(), node); // The engine sums decimals as longs by itself.
     } else if (node instanceof AggregateExpression call) {
       Expression function = call.aggregateFunction();
       NotPushableException.unless(function.children().size() == 1, "it has several arguments");
-      return add(call, function.children().head(), node);
+      return addCall(call, function.children().head(), node);
     }
     int key = Trees.indexOf(node, keys);
     if (key >= 0) {
@@ -126,25 +149,21 @@ public final class Aggregations {
         Trees.seq(Trees.list(node.children()).stream().map(this::overGroups).toList()));
   }
 
-  private Attribute add(AggregateExpression call, Expression argument, Expression result) {
+  private Attribute addCall(AggregateExpression call, Expression argument, Expression result) {
     Expression function = call.aggregateFunction();
-    AggregateFunction own = FUNCTIONS.get(function.getClass());
-    NotPushableException.unless(
-        own != null
-            && call.filter().isEmpty()
-            && !(function instanceof First first && !first.ignoreNulls() && argument.nullable())
-            && !(function instanceof Sum sum
-                && sum.evalContext().evalMode().toString().equals("TRY")),
-        "the engine does not support " + function.prettyName());
+    AggregateFunction engineFunction = FUNCTIONS.get(function.getClass());
+    if (engineFunction == null || hasUnsupportedModifier(call, argument)) {
+      throw new NotPushableException("the engine does not support " + function.prettyName());
+    }
     var value = expressions.translate(argument);
-    if (own == AggregateFunction.SUM) {
+    if (engineFunction == AggregateFunction.SUM) {
       TikvAggregates.summand(value, floatingSum);
-    } else if (own == AggregateFunction.FIRST) {
+    } else if (engineFunction == AggregateFunction.FIRST) {
       input.calls().requireInfallible(value); // Spark stops evaluating it once it has a value.
     }
     Call added =
         new Call(
-            new AggregateCall(own, Optional.of(value), PlannedRows.typeOf(result)),
+            new AggregateCall(engineFunction, Optional.of(value), Columns.typeOf(result)),
             call.isDistinct());
     if (!calls.contains(added)) {
       calls.add(added);
@@ -153,63 +172,24 @@ public final class Aggregations {
     return columns.get(keys.size() + calls.indexOf(added));
   }
 
-  private Pipeline pipeline(boolean isMerge) {
-    var groupBy = keys.stream().map(expressions::translate).map(TikvAggregates::groupKey).toList();
+  /**
+   * The engine lacks {@code FILTER (WHERE ...)} and {@code try_sum}, and its {@code FIRST} always
+   * skips NULL.
+   */
+  private static boolean hasUnsupportedModifier(AggregateExpression call, Expression argument) {
+    Expression function = call.aggregateFunction();
+    return call.filter().isDefined()
+        || (function instanceof First first && !first.ignoreNulls() && argument.nullable())
+        || (function instanceof Sum sum && sum.evalContext().evalMode().toString().equals("TRY"));
+  }
+
+  private static boolean allowsFloatingSum(LogicalPlan node) {
+    return ScanRelations.scansOf(node).stream()
+        .allMatch(scan -> scan.pipelineInput().options().floatingSum());
+  }
+
+  private static String describe(PlanStep.PartialAggregation step, PlannedRows input) {
     List<String> names = input.output().stream().map(Attribute::name).toList();
-    var step = new PlanStep.PartialAggregation(groupBy, calls.stream().map(Call::call).toList());
-    var distinct =
-        calls.stream()
-            .filter(Call::distinct)
-            .map(each -> each.call().argument().orElseThrow())
-            .distinct()
-            .toList();
-    double groups = groups(input, keys);
-    String text = isMerge ? "final aggregate" : describe(step, names);
-    if (distinct.isEmpty()) {
-      return Pipeline.of(new Pipeline.Aggregated(input.pipeline(), step, text, groups));
-    }
-    NotPushableException.unless(
-        distinct.size() == 1, "it has DISTINCT aggregates of several values");
-    // Group by the DISTINCT value as well, and then aggregate these groups.
-    var inner =
-        new PlanStep.PartialAggregation(
-            Stream.concat(groupBy.stream(), Stream.of(TikvAggregates.groupKey(distinct.get(0))))
-                .toList(),
-            calls.stream().filter(each -> !each.distinct()).map(Call::call).toList());
-    Pipeline deduplicated =
-        Pipeline.of(new Pipeline.Aggregated(input.pipeline(), inner, "distinct", input.rows()));
-    List<DataType> types = deduplicated.types();
-    var references =
-        IntStream.range(0, types.size())
-            .<io.arrowraft.coprocessor.plan.Expression>mapToObj(
-                i -> io.arrowraft.coprocessor.plan.Expression.column(i, types.get(i)))
-            .toList();
-    List<AggregateCall> merges = new ArrayList<>();
-    int partial = keys.size();
-    for (Call each : calls) {
-      NotPushableException.unless(
-          each.distinct() || each.call().function() != AggregateFunction.COUNT,
-          "a count cannot merge its own results");
-      merges.add(
-          new AggregateCall(
-              each.call().function(),
-              Optional.of(references.get(each.distinct() ? keys.size() : ++partial)),
-              each.call().type()));
-    }
-    var outer = new PlanStep.PartialAggregation(references.subList(0, keys.size()), merges);
-    return Pipeline.of(new Pipeline.Aggregated(deduplicated, outer, text, groups));
-  }
-
-  private static double groups(PlannedRows input, List<Expression> keys) {
-    double groups = 1;
-    for (Expression key : keys) {
-      groups *= input.domainOf(key).distinct().orElse(input.rows() / ROWS_PER_GROUP);
-    }
-    boolean known = keys.stream().anyMatch(key -> input.domainOf(key).distinct().isPresent());
-    return Math.max(1, Math.min(groups, known ? input.rows() : input.rows() / ROWS_PER_GROUP));
-  }
-
-  private static String describe(PlanStep.PartialAggregation step, List<String> names) {
     return "aggregate "
         + step.aggregates().stream().map(call -> PlanPrinter.print(call, names)).toList()
         + (step.groupBy().isEmpty()

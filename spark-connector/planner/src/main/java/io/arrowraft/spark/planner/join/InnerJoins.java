@@ -1,219 +1,195 @@
 package io.arrowraft.spark.planner.join;
 
 import io.arrowraft.coprocessor.plan.JoinType;
-import io.arrowraft.spark.planner.catalyst.Trees;
-import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;
-import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.plans.InnerLike;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.plans.logical.Project;
 
 /**
  * Orders adjacent inner joins by greedy operator ordering (Fegaras, DEXA 1998): it repeatedly joins
- * the two inputs whose result is smallest, with the smaller one as the build side. Dimension tables
- * are thus joined with each other first, and a fact table streams past all of them.
+ * the two inputs whose result is smallest, with the smaller one as the build side.
+ *
+ * <pre>{@code
+ * FROM orders o
+ *   JOIN customers c ON o.customer_id = c.id
+ *   JOIN cities t ON c.city_id = t.id
+ * }</pre>
+ *
+ * <p>Here, {@code customers} and {@code cities} are joined first, and {@code orders} then streams
+ * past their result.
  */
 final class InnerJoins {
-  private record Equality(Expression left, Expression right) {}
+  /** A possible next join of two of the {@link InnerJoins#inputs}, where {@code first < second}. */
+  private record Candidate(int first, int second, boolean isCrossProduct, double rows) {}
 
-  private final FunctionCallTranslator calls;
-  private final List<LogicalPlan> inputs = new ArrayList<>();
-  private final List<Equality> equalities = new ArrayList<>();
-  private final List<Expression> residuals = new ArrayList<>();
-  private final List<KeyClass> classes = new ArrayList<>();
+  /** A cross product is the last resort, however small it is. */
+  private static final Comparator<Candidate> BEST_FIRST =
+      Comparator.comparing(Candidate::isCrossProduct).thenComparingDouble(Candidate::rows);
 
-  private InnerJoins(FunctionCallTranslator calls) {
-    this.calls = calls;
+  private final JoinGraph graph;
+
+  /** The inputs that remain to be joined. Each join replaces two of them with its result. */
+  private final List<PlannedRows> inputs;
+
+  /** The keys by their canonical expression, so that each is computed once. */
+  private final Map<Expression, JoinKey> keys = new HashMap<>();
+
+  private final List<EquivalentKeys> equivalences = new ArrayList<>();
+
+  /** The conditions that no join has applied yet. Each runs as soon as its columns are joined. */
+  private final List<Expression> pendingResiduals = new ArrayList<>();
+
+  /**
+   * The conditions that can fail, such as {@code a.x / b.y > 1}. They run last, on the rows that
+   * satisfy all others.
+   */
+  private final List<Expression> fallibleResiduals = new ArrayList<>();
+
+  private InnerJoins(JoinGraph graph, List<PlannedRows> inputs, PlanScope scope) {
+    this.graph = graph;
+    this.inputs = new ArrayList<>(inputs);
+    for (Expression residual : graph.residuals()) {
+      if (scope.isInfallible(residual)) {
+        pendingResiduals.add(residual);
+      } else {
+        fallibleResiduals.add(residual);
+      }
+    }
   }
 
   /**
    * Plans a join and the inner joins below it.
    *
-   * @param needed the columns that the result must include
+   * @param required the columns that the result must include
    */
   static PlannedRows plan(
       Join root,
-      AttributeSet needed,
-      FunctionCallTranslator calls,
-      Function<LogicalPlan, PlannedRows> planner) {
-    InnerJoins joins = new InnerJoins(calls);
-    boolean infallible = joins.isInfallible(root);
-    joins.add(root, infallible);
-    if (infallible && !joins.isReorderable()) {
-      joins = new InnerJoins(calls);
-      joins.add(root, false);
+      AttributeSet required,
+      PlanScope scope,
+      Function<LogicalPlan, PlannedRows> inputPlanner) {
+    JoinGraph graph = JoinGraph.of(root, scope);
+    List<PlannedRows> inputs = graph.inputs().stream().map(inputPlanner).toList();
+    return new InnerJoins(graph, inputs, scope).joinAll(required);
+  }
+
+  private PlannedRows joinAll(AttributeSet required) {
+    graph.equalities().forEach(this::addEquality);
+    inputs.replaceAll(this::withImpliedEqualities);
+    while (inputs.size() > 1) {
+      Candidate best = Collections.min(candidates(), BEST_FIRST);
+      PlannedRows second = inputs.remove(best.second());
+      PlannedRows first = inputs.remove(best.first());
+      PlannedRows joined =
+          second.estimatedRows() > first.estimatedRows()
+              ? join(second, first, required)
+              : join(first, second, required);
+      inputs.add(best.first(), joined);
     }
-    // A condition that can fail runs last, on the rows that satisfy all others.
-    InnerJoins chosen = joins;
-    List<Expression> last =
-        joins.residuals.stream().filter(each -> !chosen.isInfallible(each)).toList();
-    joins.residuals.removeAll(last);
-    for (Expression condition : last) {
-      needed = needed.$plus$plus(condition.references());
+    return inputs.get(0).filter(fallibleResiduals);
+  }
+
+  private void addEquality(JoinCondition.Equality equality) {
+    int left = equivalenceOf(equality.left());
+    int right = equivalenceOf(equality.right());
+    if (left != right) {
+      equivalences.set(left, equivalences.get(left).union(equivalences.get(right)));
+      equivalences.remove(right);
     }
-    return joins.ordered(joins.withKeys(planner), needed).filter(last);
   }
 
-  private void add(Join join, boolean flattens) {
-    for (LogicalPlan child : Trees.list(join.children())) {
-      LogicalPlan below = child;
-      while (below instanceof Project project
-          && project.projectList().forall(Attribute.class::isInstance)) {
-        below = project.child();
-      }
-      if (flattens
-          && below instanceof Join inner
-          && inner.joinType() instanceof InnerLike
-          && isInfallible(inner)) {
-        add(inner, true);
-      } else {
-        inputs.add(child);
-      }
-    }
-    HashJoins.Condition condition = HashJoins.Condition.of(join);
-    for (int i = 0; i < condition.left().size(); i++) {
-      equalities.add(new Equality(condition.left().get(i), condition.right().get(i)));
-    }
-    residuals.addAll(condition.residual());
-  }
-
-  private boolean isInfallible(Join join) {
-    HashJoins.Condition condition = HashJoins.Condition.of(join);
-    return Stream.of(condition.left(), condition.right(), condition.residual())
-        .flatMap(List::stream)
-        .allMatch(this::isInfallible);
-  }
-
-  private boolean isInfallible(Expression value) {
-    List<Attribute> columns = Trees.list(value.references().toSeq());
-    return NotPushableException.attempt(
-            () -> calls.requireInfallible(PlannedRows.translator(columns, calls).translate(value)))
-        .isPresent();
-  }
-
-  /** Returns whether each key comes from one input, and no two inputs have a column in common. */
-  private boolean isReorderable() {
-    AttributeSet all =
-        AttributeSet.fromAttributeSets(
-            Trees.seq(inputs.stream().map(LogicalPlan::outputSet).toList()));
-    return all.size() == inputs.stream().mapToInt(input -> input.outputSet().size()).sum()
-        && equalities.stream()
-            .allMatch(each -> inputOf(each.left()) >= 0 && inputOf(each.right()) >= 0);
-  }
-
-  private int inputOf(Expression key) {
-    return IntStream.range(0, inputs.size())
-        .filter(i -> key.references().subsetOf(inputs.get(i).outputSet()))
+  /** Returns the index in {@link #equivalences} for a key, which is added if it is new. */
+  private int equivalenceOf(Expression value) {
+    JoinKey key = keys.computeIfAbsent(value.canonicalized(), absent -> addKey(value));
+    return IntStream.range(0, equivalences.size())
+        .filter(i -> equivalences.get(i).contains(key))
         .findFirst()
-        .orElse(-1);
+        .orElseThrow();
   }
 
-  /** Groups the keys into classes, and returns the inputs with a column for each of their keys. */
-  private List<PlannedRows> withKeys(Function<LogicalPlan, PlannedRows> planner) {
-    List<PlannedRows> parts = new ArrayList<>(inputs.stream().map(planner).toList());
-    Map<Expression, KeyClass> classOf = new HashMap<>();
-    for (Equality equality : equalities) {
-      for (Expression value : List.of(equality.left(), equality.right())) {
-        if (!classOf.containsKey(value.canonicalized())) {
-          int input = inputOf(value);
-          KeyClass own = new KeyClass();
-          own.keys.add(KeyClass.Key.of(value, inputs.get(input), parts.get(input)));
-          parts.set(input, parts.get(input).adding(List.of(own.keys.get(0).column())));
-          classOf.put(value.canonicalized(), own);
-          classes.add(own);
-        }
-      }
-      KeyClass kept = classOf.get(equality.left().canonicalized());
-      KeyClass merged = classOf.get(equality.right().canonicalized());
-      if (!kept.equals(merged)) {
-        kept.keys.addAll(merged.keys);
-        classOf.replaceAll((value, equal) -> equal.equals(merged) ? kept : equal);
-        classes.remove(merged);
-      }
-    }
-    parts.replaceAll(this::withEqualKeys);
-    return parts;
+  private JoinKey addKey(Expression value) {
+    int input = graph.inputOf(value).orElseThrow();
+    JoinKey key = JoinKey.of(value, graph.inputs().get(input), inputs.get(input));
+    inputs.set(input, inputs.get(input).withComputedColumns(List.of(key.column())));
+    equivalences.add(EquivalentKeys.of(key));
+    return key;
   }
 
-  /** Compares the keys of one class within an input, so that a join needs only one of them. */
-  private PlannedRows withEqualKeys(PlannedRows input) {
+  /**
+   * Compares the equivalent keys within an input, so that a join needs only one of them. {@code ON
+   * o.buyer = u.id AND o.seller = u.id} filters {@code o} by {@code buyer = seller}.
+   */
+  private PlannedRows withImpliedEqualities(PlannedRows input) {
     List<Expression> conditions = new ArrayList<>();
-    for (KeyClass equal : classes) {
-      List<Attribute> own =
-          equal.keys.stream().map(KeyClass.Key::attribute).filter(input::has).toList();
-      own.stream().skip(1).forEach(key -> conditions.add(new EqualTo(own.get(0), key)));
+    for (EquivalentKeys equivalent : equivalences) {
+      List<JoinKey> inputKeys = equivalent.keysIn(input);
+      for (int i = 1; i < inputKeys.size(); i++) {
+        conditions.add(new EqualTo(inputKeys.get(0).attribute(), inputKeys.get(i).attribute()));
+      }
     }
     return input.filter(conditions);
   }
 
-  private PlannedRows ordered(List<PlannedRows> parts, AttributeSet needed) {
-    while (parts.size() > 1) {
-      int[] best = cheapestPair(parts);
-      PlannedRows second = parts.remove(best[1]);
-      PlannedRows first = parts.remove(best[0]);
-      boolean swaps = second.rows() > first.rows();
-      parts.add(best[0], join(swaps ? second : first, swaps ? first : second, parts, needed));
-    }
-    return parts.get(0);
-  }
-
-  /** Returns two ascending indexes. A cross product is the last resort. */
-  private int[] cheapestPair(List<PlannedRows> parts) {
-    int[] best = null;
-    double fewest = 0;
-    boolean hasKeys = false;
-    for (int j = 1; j < parts.size(); j++) {
-      for (int i = 0; i < j; i++) {
-        List<KeyClass> shared = shared(parts.get(i), parts.get(j));
-        double rows = KeyClass.joinRows(parts.get(i), parts.get(j), shared);
-        if (best == null || (hasKeys == shared.isEmpty() ? !hasKeys : rows < fewest)) {
-          best = new int[] {i, j};
-          fewest = rows;
-          hasKeys = !shared.isEmpty();
-        }
+  private List<Candidate> candidates() {
+    List<Candidate> candidates = new ArrayList<>();
+    for (int second = 1; second < inputs.size(); second++) {
+      for (int first = 0; first < second; first++) {
+        List<EquivalentKeys> joinKeys = keysBetween(inputs.get(first), inputs.get(second));
+        double rows =
+            Cardinalities.ofMatchingPairs(inputs.get(first), inputs.get(second), joinKeys);
+        candidates.add(new Candidate(first, second, joinKeys.isEmpty(), rows));
       }
     }
-    return best;
+    return candidates;
   }
 
-  private List<KeyClass> shared(PlannedRows a, PlannedRows b) {
-    return classes.stream()
-        .filter(equal -> equal.in(a).isPresent() && equal.in(b).isPresent())
+  private List<EquivalentKeys> keysBetween(PlannedRows left, PlannedRows right) {
+    return equivalences.stream()
+        .filter(equivalent -> equivalent.hasKeyIn(left) && equivalent.hasKeyIn(right))
         .toList();
   }
 
-  private PlannedRows join(
-      PlannedRows probe, PlannedRows build, List<PlannedRows> others, AttributeSet needed) {
-    List<Attribute> pair = Stream.concat(probe.output().stream(), build.output().stream()).toList();
-    AttributeSet available = AttributeSet.apply(Trees.seq(List.<Expression>copyOf(pair)));
+  /** Joins two former {@link #inputs}, and drops the columns that are no longer needed. */
+  private PlannedRows join(PlannedRows probe, PlannedRows build, AttributeSet required) {
+    List<Attribute> columns = HashJoin.pairColumns(probe, build);
+    List<Expression> residuals = takeResidualsOver(Columns.usedBy(columns));
+    AttributeSet kept = Columns.union(required, columnsForLaterSteps(probe, build));
+    return new HashJoin(JoinType.INNER, probe, build, keysBetween(probe, build), residuals)
+        .plan(columns.stream().filter(kept::contains).toList());
+  }
+
+  private List<Expression> takeResidualsOver(AttributeSet available) {
     List<Expression> applicable =
-        residuals.stream().filter(each -> each.references().subsetOf(available)).toList();
-    residuals.removeAll(applicable);
-    List<Expression> later = new ArrayList<>(residuals);
-    for (KeyClass equal : classes) {
-      if (others.stream().anyMatch(other -> equal.in(other).isPresent())) {
-        equal.in(probe).or(() -> equal.in(build)).ifPresent(key -> later.add(key.attribute()));
+        pendingResiduals.stream()
+            .filter(residual -> residual.references().subsetOf(available))
+            .toList();
+    pendingResiduals.removeAll(applicable);
+    return applicable;
+  }
+
+  /**
+   * Returns the columns of the remaining conditions, and one key for each equivalence that a later
+   * join uses.
+   */
+  private AttributeSet columnsForLaterSteps(PlannedRows probe, PlannedRows build) {
+    List<Expression> used = new ArrayList<>(pendingResiduals);
+    used.addAll(fallibleResiduals);
+    for (EquivalentKeys equivalent : equivalences) {
+      PlannedRows side = equivalent.hasKeyIn(probe) ? probe : build;
+      if (equivalent.hasKeyIn(side) && inputs.stream().anyMatch(equivalent::hasKeyIn)) {
+        used.add(equivalent.keyIn(side).attribute());
       }
     }
-    AttributeSet kept = needed.$plus$plus(AttributeSet.apply(Trees.seq(later)));
-    return HashJoins.step(
-        JoinType.INNER,
-        probe,
-        build,
-        shared(probe, build),
-        applicable,
-        pair.stream().filter(kept::contains).toList());
+    return Columns.usedBy(used);
   }
 }

@@ -1,20 +1,14 @@
 package io.arrowraft.spark.planner.join;
 
-import io.arrowraft.coprocessor.plan.PlanStep;
-import io.arrowraft.coprocessor.plan.PlanValidator;
-import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.optimizer.PartialAggregate;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
 import io.arrowraft.spark.planner.pipeline.PipelineScan;
-import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
-import io.arrowraft.spark.planner.pushdown.PlanningSession;
 import io.arrowraft.spark.planner.scan.PipelineInput;
 import io.arrowraft.spark.planner.scan.ScanRelations;
 import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.table.DataType;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,79 +16,48 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.Descending$;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
-import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.NamedExpression;
-import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
-import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
-import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.plans.InnerLike;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
-import org.apache.spark.sql.catalyst.plans.logical.GlobalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
-import org.apache.spark.sql.catalyst.plans.logical.LocalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.catalyst.plans.logical.Offset;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.UnionLoopRef;
 import scala.Option;
 
-/** Translates the operators of one optimized plan into pipelines. */
+/**
+ * Translates the operators of one optimized plan into pipelines, from the leaves up.
+ *
+ * <p>The vectorized engine lacks some operators. In {@code a JOIN (SELECT k, RANK() OVER (...) FROM
+ * b) r ON a.k = r.k}, the SQL server runs the window itself and passes its rows to the join's
+ * pipeline. A Spark driver has no operators of its own, so that join is not translated for it.
+ */
 public final class PipelinePlanner {
-  /** The assumed size of a plan without scans, if Catalyst knows no limit. */
-  private static final long OTHER_ROWS = 1_000;
-
-  /** The assumed fraction of groups that passes a pushed HAVING. */
-  private static final double HAVING_SELECTIVITY = 0.1;
-
-  private static final long NO_LIMIT = Long.MAX_VALUE;
-
-  private final FunctionCallTranslator calls =
-      new FunctionCallTranslator(PlanningSession.current());
+  private final PlanScope scope;
 
   /** Whether the host can run a part of the plan and pass its rows to a pipeline. */
   private final boolean hostHasOperators;
 
-  private final Map<LogicalPlan, Optional<PlannedRows>> vectorized = new IdentityHashMap<>();
-  private final Map<LogicalPlan, PlannedRows> hosted = new IdentityHashMap<>();
+  // A failed translation is retried further down the plan, so the result of each node is cached.
+  private final Map<LogicalPlan, Optional<PlannedRows>> vectorizedNodes = new IdentityHashMap<>();
+  private final Map<LogicalPlan, PlannedRows> hostedNodes = new IdentityHashMap<>();
 
-  /** The scans below any join. */
-  private final Set<TikvScan> joined = identitySet();
-
-  private final PlannedRows.Scope scope = new PlannedRows.Scope(calls, identitySet());
-
-  public PipelinePlanner(LogicalPlan plan, boolean hostHasOperators) {
+  private PipelinePlanner(LogicalPlan plan, boolean hostHasOperators) {
+    this.scope = new PlanScope(plan);
     this.hostHasOperators = hostHasOperators;
-    classifyScans(plan, false, identitySet());
   }
 
-  private static Set<TikvScan> identitySet() {
-    return Collections.newSetFromMap(new IdentityHashMap<>());
-  }
-
-  /** Skips dynamic pruning subqueries, whose copies of a scan no pipeline reads. */
-  private void classifyScans(LogicalPlan node, boolean belowJoin, Set<TikvScan> seen) {
-    ScanRelations.scanOf(node)
-        .ifPresent(
-            scan -> {
-              if (belowJoin) {
-                joined.add(scan);
-              }
-              if (!seen.add(scan)) {
-                scope.sharedScans().add(scan);
-              }
-            });
-    Trees.list(node.children())
-        .forEach(child -> classifyScans(child, belowJoin || node instanceof Join, seen));
-    Trees.expressions(node, ScalarSubquery.class)
-        .forEach(subquery -> classifyScans(subquery.plan(), false, seen));
+  /**
+   * Returns a planner that translates only those subtrees of a plan that the engine can run
+   * completely.
+   */
+  public static PipelinePlanner withoutHostOperators(LogicalPlan plan) {
+    return new PipelinePlanner(plan, /* hostHasOperators= */ false);
   }
 
   /**
@@ -102,11 +65,31 @@ public final class PipelinePlanner {
    * PipelineScan}. The other operators remain for the host, also those below a pipeline.
    */
   public static LogicalPlan vectorize(LogicalPlan plan) {
-    return new PipelinePlanner(plan, true).rewrite(plan, NO_LIMIT);
+    return new PipelinePlanner(plan, /* hostHasOperators= */ true).rewrite(plan, RowLimit.NONE);
   }
 
-  /** Rewrites a node of which only the first {@code limit} rows are read. */
-  private LogicalPlan rewrite(LogicalPlan node, long limit) {
+  /** Returns the pipeline for a node, or empty if the engine cannot run the node itself. */
+  public Optional<PlannedRows> vectorized(LogicalPlan node) {
+    if (vectorizedNodes.containsKey(node)) {
+      return vectorizedNodes.get(node);
+    }
+    Optional<PlannedRows> rows =
+        isSelfContained(node)
+            ? NotPushableException.attempt(() -> translate(node))
+            : Optional.empty();
+    vectorizedNodes.put(node, rows);
+    return rows;
+  }
+
+  /** Returns whether a node reads a scan, and has the same rows wherever and whenever it runs. */
+  private static boolean isSelfContained(LogicalPlan node) {
+    return node.deterministic()
+        && !ScanRelations.scansOf(node).isEmpty()
+        && Trees.nodesWithSubqueries(node, LogicalPlan.class).stream()
+            .noneMatch(each -> each instanceof CTERelationRef || each instanceof UnionLoopRef);
+  }
+
+  private LogicalPlan rewrite(LogicalPlan node, RowLimit limit) {
     Optional<PlannedRows> rows = Optional.empty();
     if (node instanceof Sort sort && sort.global() && isSelfContained(node)) {
       rows = NotPushableException.attempt(() -> sort(sort, limit));
@@ -116,25 +99,155 @@ public final class PipelinePlanner {
     return rows.map(found -> toPlan(found, node)).orElseGet(() -> withRewrittenInputs(node, limit));
   }
 
-  private LogicalPlan withRewrittenInputs(LogicalPlan node, long limit) {
-    long needed = NO_LIMIT;
-    if (node instanceof Project) {
-      needed = limit;
-    } else if (node instanceof LocalLimit
-        || node instanceof GlobalLimit
-        || node instanceof Offset) {
-      long count =
-          node.expressions().head() instanceof Literal rows && rows.value() instanceof Number number
-              ? number.longValue()
-              : -1;
-      needed =
-          count < 0
-              ? NO_LIMIT
-              : node instanceof Offset ? Math.max(limit, limit + count) : Math.min(limit, count);
+  private LogicalPlan withRewrittenInputs(LogicalPlan node, RowLimit limit) {
+    LogicalPlan rewritten = node.mapChildren(child -> rewrite(child, limit.forInputOf(node)));
+    return Trees.mapScalarSubqueries(rewritten, subquery -> rewrite(subquery, RowLimit.NONE));
+  }
+
+  private PlannedRows translate(LogicalPlan node) {
+    Optional<TikvScan> scan = ScanRelations.scanOf(node);
+    if (scan.isPresent()) {
+      return scan(scan.get(), Trees.list(node.output()));
+    } else if (node instanceof Filter filter) {
+      return input(filter.child()).filter(Trees.conjuncts(filter.condition()));
+    } else if (node instanceof Project project) {
+      return project(project);
+    } else if (node instanceof Join join) {
+      return join(join);
+    } else if (node instanceof Aggregate aggregate) {
+      return aggregate(aggregate);
+    } else if (node instanceof Sort sort && sort.global()) {
+      return sort(sort, RowLimit.NONE);
     }
-    long inputLimit = needed;
-    return Trees.mapScalarSubqueries(
-        node.mapChildren(child -> rewrite(child, inputLimit)), plan -> rewrite(plan, NO_LIMIT));
+    throw new NotPushableException("the engine has no operator " + node.nodeName());
+  }
+
+  private PlannedRows scan(TikvScan scan, List<Attribute> output) {
+    PipelineInput input = scan.pipelineInput();
+    List<DataType> types = Columns.typesOf(output);
+    NotPushableException.unless(
+        input.types().equals(Optional.of(types)),
+        "the stores return other types than the engine needs");
+    double tableRows = input.tableRows();
+    Map<ExprId, ColumnDomain> domains = new HashMap<>();
+    for (int i = 0; i < output.size(); i++) {
+      domains.put(output.get(i).exprId(), new ColumnDomain(input.distinctValues(i), tableRows));
+    }
+    return new PlannedRows(
+        Pipeline.of(new Pipeline.Scan(scan, types, Cardinalities.ofScan(scan, scope))),
+        output,
+        domains,
+        scope);
+  }
+
+  /**
+   * Inner joins are planned together with their projection, so that they carry only its columns.
+   */
+  private PlannedRows project(Project project) {
+    PlannedRows input =
+        project.child() instanceof Join join && join.joinType() instanceof InnerLike
+            ? InnerJoins.plan(join, project.references(), scope, this::input)
+            : input(project.child());
+    return input.project(Trees.list(project.projectList()));
+  }
+
+  private PlannedRows join(Join join) {
+    List<Attribute> output = Trees.list(join.output());
+    return join.joinType() instanceof InnerLike
+        ? InnerJoins.plan(join, join.outputSet(), scope, this::input).project(output)
+        : DirectedJoin.of(join).plan(output, this::input);
+  }
+
+  private PlannedRows sort(Sort sort, RowLimit limit) {
+    return input(sort.child())
+        .sort(Trees.list(sort.order()), limit)
+        .project(Trees.list(sort.output()));
+  }
+
+  /**
+   * Aggregates in two phases where possible, because the stores or several threads can run the
+   * first. {@code SUM(total)} can be split in that way, and {@code COUNT(DISTINCT city)} cannot.
+   */
+  private PlannedRows aggregate(Aggregate aggregate) {
+    PlannedRows input = input(aggregate.child());
+    if (isAggregatedByScan(input.pipeline())) {
+      return results(aggregate, Aggregations.merge(aggregate, input));
+    }
+    return Aggregations.split(aggregate, input)
+        .map(split -> aggregateInTwoPhases(aggregate, split, input))
+        .orElseGet(() -> results(aggregate, Aggregations.inOnePhase(aggregate, input)));
+  }
+
+  private static boolean isAggregatedByScan(Pipeline input) {
+    return input.source() instanceof Pipeline.Scan source
+        && !source.scan().rewrite().returnsRows()
+        && !input.hasJoin();
+  }
+
+  /**
+   * The host runs the second phase if the engine lacks a function that merges the partial results.
+   */
+  private PlannedRows aggregateInTwoPhases(
+      Aggregate aggregate, PartialAggregate split, PlannedRows input) {
+    PlannedRows partial = Aggregations.partial(split, input);
+    Aggregate merge = split.merge(aggregate.child());
+    return NotPushableException.attempt(() -> Aggregations.merge(merge, partial))
+        .map(groups -> results(aggregate, groups))
+        .orElseGet(() -> finishInHost(aggregate, partial, split::merge));
+  }
+
+  /**
+   * Computes the select list from the groups. The host does so if the engine lacks a function, as
+   * in {@code FORMAT(SUM(total), 2)}.
+   */
+  private PlannedRows results(Aggregate aggregate, Aggregations.Groups groups) {
+    UnaryOperator<LogicalPlan> selectList = rows -> new Project(Trees.seq(groups.results()), rows);
+    return NotPushableException.attempt(() -> groups.rows().projectWithoutExplain(groups.results()))
+        .orElseGet(() -> finishInHost(aggregate, groups.rows(), selectList));
+  }
+
+  private PlannedRows finishInHost(
+      Aggregate aggregate, PlannedRows groups, UnaryOperator<LogicalPlan> remainder) {
+    requireHostOperators(aggregate);
+    return hostRows(remainder.apply(toPlan(groups, aggregate)), aggregate, Optional.of(groups));
+  }
+
+  /** Returns the rows of an operator's input, which either the engine or the host computes. */
+  private PlannedRows input(LogicalPlan node) {
+    return vectorized(node).orElseGet(() -> hosted(node));
+  }
+
+  private PlannedRows hosted(LogicalPlan node) {
+    requireHostOperators(node);
+    PlannedRows rows = hostedNodes.get(node);
+    if (rows == null) {
+      Optional<PlannedRows> input =
+          node.children().size() == 1 ? vectorized(node.children().head()) : Optional.empty();
+      rows = hostRows(node, node, input);
+      hostedNodes.put(node, rows);
+    }
+    return rows;
+  }
+
+  private void requireHostOperators(LogicalPlan node) {
+    NotPushableException.unless(hostHasOperators, "the engine cannot run " + node.nodeName());
+  }
+
+  /**
+   * Returns the rows of a plan that the host runs in place of {@code original}.
+   *
+   * @param input from which the size is estimated
+   */
+  private PlannedRows hostRows(
+      LogicalPlan plan, LogicalPlan original, Optional<PlannedRows> input) {
+    List<Attribute> output = Trees.list(original.output());
+    List<DataType> types = Columns.typesOf(output);
+    double rows = Cardinalities.ofHostPlan(original, input, scope);
+    Pipeline.Source source =
+        new Pipeline.HostRows(
+            withRewrittenInputs(plan, RowLimit.NONE), ScanRelations.scansOf(original), types, rows);
+    return new PlannedRows(
+        Pipeline.of(source), output, input.map(PlannedRows::domains).orElse(Map.of()), scope);
   }
 
   /** Returns a plan with the rows of a pipeline that was translated from {@code original}. */
@@ -160,203 +273,10 @@ public final class PipelinePlanner {
     return Trees.copy(
         largest,
         Map.of(
-            "scan",
-            old -> scan,
-            "output",
-            old -> Trees.seq(output),
-            "keyGroupedPartitioning",
-            old -> Option.empty(),
-            "ordering",
-            old -> Option.empty(),
-            "pushedFilters",
-            old -> Trees.seq(List.of())));
-  }
-
-  /** Returns the pipeline for a node, or empty if the engine cannot run the node itself. */
-  public Optional<PlannedRows> vectorized(LogicalPlan node) {
-    if (!vectorized.containsKey(node)) {
-      vectorized.put(
-          node,
-          isSelfContained(node)
-              ? NotPushableException.attempt(() -> translate(node))
-              : Optional.empty());
-    }
-    return vectorized.get(node);
-  }
-
-  /** Returns whether a node reads a scan, and has the same rows wherever and whenever it runs. */
-  private static boolean isSelfContained(LogicalPlan node) {
-    return node.deterministic()
-        && !ScanRelations.scansOf(node).isEmpty()
-        && Trees.nodesWithSubqueries(node, LogicalPlan.class).stream()
-            .noneMatch(each -> each instanceof CTERelationRef || each instanceof UnionLoopRef);
-  }
-
-  private PlannedRows input(LogicalPlan node) {
-    Optional<PlannedRows> rows = vectorized(node);
-    if (rows.isEmpty() && !hosted.containsKey(node)) {
-      NotPushableException.unless(hostHasOperators, "the engine cannot run " + node.nodeName());
-      hosted.put(
-          node,
-          hostRows(
-              () -> withRewrittenInputs(node, NO_LIMIT),
-              node,
-              node.children().size() == 1 ? vectorized(node.children().head()) : Optional.empty()));
-    }
-    return rows.orElseGet(() -> hosted.get(node));
-  }
-
-  /**
-   * Returns the rows of a plan that the host runs in place of {@code original}.
-   *
-   * @param input from which the size is estimated
-   */
-  private PlannedRows hostRows(
-      Supplier<LogicalPlan> plan, LogicalPlan original, Optional<PlannedRows> input) {
-    NotPushableException.unless(hostHasOperators, "the engine cannot run " + original.nodeName());
-    List<Attribute> output = Trees.list(original.output());
-    List<DataType> types = PlannedRows.typesOf(output);
-    List<TikvScan> scans = ScanRelations.scansOf(original);
-    double rows =
-        input
-            .map(PlannedRows::rows)
-            .orElseGet(
-                () ->
-                    scans.isEmpty() ? OTHER_ROWS : scans.stream().mapToDouble(this::rowsOf).sum());
-    rows *= original instanceof Filter ? PlannedRows.SELECTIVITY : 1;
-    rows =
-        original.maxRows().isDefined()
-            ? Math.min(rows, (double) (Long) original.maxRows().get())
-            : rows;
-    return new PlannedRows(
-        Pipeline.of(new Pipeline.HostRows(plan.get(), scans, types, Math.max(1, rows))),
-        output,
-        input.map(PlannedRows::domains).orElse(Map.of()),
-        scope);
-  }
-
-  private PlannedRows translate(LogicalPlan node) {
-    Optional<TikvScan> scan = ScanRelations.scanOf(node);
-    if (scan.isPresent()) {
-      return scan(scan.get(), Trees.list(node.output()));
-    } else if (node instanceof Filter filter) {
-      return input(filter.child()).filter(Trees.conjuncts(filter.condition()));
-    } else if (node instanceof Project project) {
-      PlannedRows rows =
-          project.child() instanceof Join join && join.joinType() instanceof InnerLike
-              ? InnerJoins.plan(join, project.references(), calls, this::input)
-              : input(project.child());
-      return rows.project(Trees.list(project.projectList()));
-    } else if (node instanceof Join join) {
-      return join.joinType() instanceof InnerLike
-          ? InnerJoins.plan(join, join.outputSet(), calls, this::input)
-              .project(Trees.list(join.output()))
-          : HashJoins.of(join, this::input);
-    } else if (node instanceof Aggregate aggregate) {
-      return aggregate(aggregate);
-    } else if (node instanceof Sort sort && sort.global()) {
-      return sort(sort, NO_LIMIT);
-    }
-    throw new NotPushableException("the engine has no operator " + node.nodeName());
-  }
-
-  private PlannedRows scan(TikvScan scan, List<Attribute> output) {
-    PipelineInput input = scan.pipelineInput();
-    List<DataType> types = PlannedRows.typesOf(output);
-    NotPushableException.unless(
-        input.types().equals(Optional.of(types)),
-        "the stores return other types than the engine needs");
-    double tableRows = input.tableRows();
-    Map<ExprId, PlannedRows.Domain> domains = new HashMap<>();
-    for (int i = 0; i < output.size(); i++) {
-      domains.put(
-          output.get(i).exprId(), new PlannedRows.Domain(input.distinctValues(i), tableRows));
-    }
-    return new PlannedRows(
-        Pipeline.of(new Pipeline.Scan(scan, types, rowsOf(scan))), output, domains, scope);
-  }
-
-  private double rowsOf(TikvScan scan) {
-    // A pushed aggregation below a join usually groups by the join's keys, which have many values.
-    long rows =
-        scan.estimateRowsSent(
-            joined.contains(scan)
-                ? Math.max(1, scan.estimateRowsRead() / Aggregations.ROWS_PER_GROUP)
-                : TikvScan.UNKNOWN_GROUPS);
-    return Math.max(1, rows * (scan.joinSide().filtersGroups() ? HAVING_SELECTIVITY : 1));
-  }
-
-  private PlannedRows aggregate(Aggregate aggregate) {
-    PlannedRows input = input(aggregate.child());
-    boolean floatingSum = allowsFloatingSum(aggregate);
-    boolean isMerge =
-        input.pipeline().source() instanceof Pipeline.Scan scan
-            && !scan.scan().rewrite().returnsRows()
-            && input.pipeline().tree().count() == 1;
-    Optional<PartialAggregate> split = isMerge ? Optional.empty() : split(aggregate, input);
-    PlannedRows rows = split.map(halves -> Aggregations.partial(halves, input)).orElse(input);
-    Aggregate merge = split.map(halves -> halves.merge(aggregate.child())).orElse(aggregate);
-    Optional<Aggregations.Groups> groups =
-        NotPushableException.attempt(
-            () -> Aggregations.complete(merge, rows, floatingSum, isMerge || split.isPresent()));
-    if (groups.isEmpty()) {
-      PartialAggregate halves =
-          split.orElseThrow(
-              () -> new NotPushableException("the engine lacks an aggregate function"));
-      return hostRows(
-          () -> withRewrittenInputs(halves.merge(toPlan(rows, aggregate)), NO_LIMIT),
-          aggregate,
-          Optional.of(rows));
-    }
-    PlannedRows merged = groups.get().rows();
-    List<NamedExpression> results = groups.get().results();
-    return NotPushableException.attempt(() -> merged.project(results, /* shown= */ false))
-        .orElseGet(
-            () ->
-                hostRows(
-                    () ->
-                        withRewrittenInputs(
-                            new Project(Trees.seq(results), toPlan(merged, aggregate)), NO_LIMIT),
-                    aggregate,
-                    Optional.of(merged)));
-  }
-
-  public static Optional<PartialAggregate> split(Aggregate aggregate, PlannedRows input) {
-    return NotPushableException.attempt(
-        () -> new PartialAggregate(aggregate, input.translator(), allowsFloatingSum(aggregate)));
-  }
-
-  private static boolean allowsFloatingSum(LogicalPlan node) {
-    return ScanRelations.scansOf(node).stream()
-        .allMatch(scan -> scan.pipelineInput().options().floatingSum());
-  }
-
-  private PlannedRows sort(Sort sort, long limit) {
-    List<SortOrder> order = Trees.list(sort.order());
-    List<NamedExpression> columns =
-        order.stream().map(key -> PlannedRows.named(key.child())).toList();
-    PlannedRows input = input(sort.child()).adding(columns);
-    List<SortKey> keys = new ArrayList<>();
-    for (SortOrder key : order) {
-      keys.add(
-          new SortKey(
-              input.translator().translate(columns.get(keys.size()).toAttribute()),
-              key.direction() instanceof Descending$,
-              key.nullOrdering() instanceof NullsFirst$));
-    }
-    String text = PlannedRows.sql(order, ", ");
-    Pipeline rows =
-        limit > PlanValidator.TOP_N_ROWS_MAX
-            ? input.pipeline()
-            : input.then(
-                new PlanStep.TopN(keys, (int) limit),
-                "top " + limit + " by " + text,
-                Math.min(input.rows(), (double) limit));
-    return input
-        .with(
-            Pipeline.of(new Pipeline.Sorted(rows, keys, "sort by " + text)),
-            input.output(),
-            List.of())
-        .project(Trees.list(sort.output()));
+            "scan", old -> scan,
+            "output", old -> Trees.seq(output),
+            "keyGroupedPartitioning", old -> Option.empty(),
+            "ordering", old -> Option.empty(),
+            "pushedFilters", old -> Trees.seq(List.of())));
   }
 }

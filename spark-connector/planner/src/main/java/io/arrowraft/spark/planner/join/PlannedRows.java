@@ -1,184 +1,222 @@
 package io.arrowraft.spark.planner.join;
 
 import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.PlanValidator;
+import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.optimizer.CatalystExpressions;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
 import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
-import io.arrowraft.spark.planner.pushdown.TikvExpressions;
-import io.arrowraft.spark.planner.scan.TikvScan;
-import io.arrowraft.table.DataType;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Descending$;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.IsNotNull;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
-import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
+import org.apache.spark.sql.catalyst.expressions.SortOrder;
 
 /**
- * A pipeline with the Catalyst columns of its output. Methods that translate an expression throw
- * {@link NotPushableException} if the engine cannot evaluate it.
+ * The translation of a Catalyst node: a pipeline, and the Catalyst column at each position of its
+ * output. It is immutable, and each operation returns a longer pipeline. {@code SELECT price *
+ * quantity FROM items WHERE price > cost} is planned as {@code items.filter(...).project(...)}.
  *
- * @param domains for the columns that come from a table
+ * <p>An operation throws {@link NotPushableException} if the engine cannot evaluate one of its
+ * expressions.
  */
-public record PlannedRows(
-    Pipeline pipeline, List<Attribute> output, Map<ExprId, Domain> domains, Scope scope) {
-  /**
-   * The state that is shared by all parts of one plan.
-   *
-   * @param sharedScans the scan objects that occur in several places, as Spark's copies of a
-   *     subquery do. The keys of one place must not filter them
-   */
-  record Scope(FunctionCallTranslator calls, Set<TikvScan> sharedScans) {}
-
-  /** The assumed selectivity of a condition that is not on a table's columns. */
-  static final double SELECTIVITY = 1.0 / 3;
+public final class PlannedRows {
+  private final Pipeline pipeline;
+  private final List<Attribute> output;
+  private final Map<ExprId, ColumnDomain> domains;
+  private final PlanScope scope;
 
   /**
-   * The values of a column in its whole table, before any filter.
+   * Creates the rows of a pipeline.
    *
-   * @param distinct empty if the column is not a key and has no statistics
+   * @param domains for the columns that come from a table
    */
-  record Domain(OptionalDouble distinct, double tableRows) {}
-
-  /** Returns the engine's type of a column. Collated strings can be carried, but not compared. */
-  static DataType typeOf(Expression column) {
-    return column.dataType() instanceof StringType
-        ? DataType.STRING
-        : TikvExpressions.type(column.dataType());
+  PlannedRows(
+      Pipeline pipeline,
+      List<Attribute> output,
+      Map<ExprId, ColumnDomain> domains,
+      PlanScope scope) {
+    this.pipeline = pipeline;
+    this.output = List.copyOf(output);
+    this.domains = domains;
+    this.scope = scope;
   }
 
-  static List<DataType> typesOf(List<? extends Attribute> columns) {
-    return columns.stream().map(PlannedRows::typeOf).toList();
+  public Pipeline pipeline() {
+    return pipeline;
   }
 
-  static CatalystExpressions translator(List<Attribute> columns, FunctionCallTranslator calls) {
-    return new CatalystExpressions((column, asBytes) -> reference(column, columns), calls);
+  public List<Attribute> output() {
+    return output;
   }
 
-  static io.arrowraft.coprocessor.plan.Expression reference(
-      Attribute column, List<Attribute> columns) {
-    return io.arrowraft.coprocessor.plan.Expression.column(
-        indexOf(column, columns), typeOf(column));
-  }
-
-  static int indexOf(Attribute column, List<Attribute> columns) {
-    for (int i = 0; i < columns.size(); i++) {
-      if (columns.get(i).exprId().equals(column.exprId())) {
-        return i;
-      }
-    }
-    throw new NotPushableException(column.name() + " is not a column of the input");
-  }
-
-  static String sql(List<? extends Expression> expressions, String separator) {
-    return expressions.stream().map(Trees::sql).collect(Collectors.joining(separator));
-  }
-
+  /**
+   * Returns the translator of the plan's function calls, which also determines if they can fail.
+   */
   public FunctionCallTranslator calls() {
     return scope.calls();
   }
 
-  CatalystExpressions translator() {
-    return translator(output, calls());
+  PlanScope scope() {
+    return scope;
   }
 
-  double rows() {
+  Map<ExprId, ColumnDomain> domains() {
+    return domains;
+  }
+
+  double estimatedRows() {
     return pipeline.rows();
   }
 
-  boolean has(Attribute column) {
-    return output.stream().anyMatch(own -> own.exprId().equals(column.exprId()));
+  boolean hasColumn(Attribute column) {
+    return output.stream().anyMatch(candidate -> candidate.exprId().equals(column.exprId()));
   }
 
-  /** Returns the domain of an expression, which is taken to be that of its only column. */
-  Domain domainOf(Expression value) {
-    Domain known =
-        value.references().size() == 1
-            ? domains.get(value.references().toSeq().head().exprId())
-            : null;
-    return known != null ? known : new Domain(OptionalDouble.empty(), Math.max(1, rows()));
+  /** Returns a translator for expressions over these rows. */
+  CatalystExpressions translator() {
+    return Columns.translator(output, calls());
   }
 
-  /** Returns a copy with another pipeline, whose leading columns hold the given expressions. */
-  PlannedRows with(Pipeline other, List<Attribute> columns, List<? extends Expression> leading) {
-    Map<ExprId, Domain> all = new HashMap<>(domains);
-    for (int i = 0; i < leading.size(); i++) {
-      all.put(columns.get(i).exprId(), domainOf(leading.get(i)));
-    }
-    return new PlannedRows(other, columns, all, scope);
+  /**
+   * Returns the domain of an expression. One with a single column, such as {@code id + 1}, is
+   * assumed to have that column's domain. The distinct values of {@code a + b} are unknown.
+   */
+  ColumnDomain domainOf(Expression value) {
+    ColumnDomain unknown = new ColumnDomain(OptionalDouble.empty(), Math.max(1, estimatedRows()));
+    List<Attribute> columns = Trees.list(value.references().toSeq());
+    return columns.size() == 1 ? domains.getOrDefault(columns.get(0).exprId(), unknown) : unknown;
   }
 
-  Pipeline then(PlanStep step, String text, double rows) {
-    return pipeline.then(new Pipeline.Step(step, text, rows, Optional.empty()));
-  }
-
-  /** Applies conditions in order, each to the rows that passed the earlier ones. */
+  /**
+   * Applies conditions in order, each to the rows that passed the earlier ones, so that {@code n <>
+   * 0 AND total / n > 5} does not fail.
+   */
   PlannedRows filter(List<Expression> conditions) {
     if (conditions.isEmpty()) {
       return this;
     }
-    PlanStep step =
+    PlanStep selection =
         new PlanStep.Selection(conditions.stream().map(translator()::translate).toList());
-    double kept = conditions.stream().allMatch(IsNotNull.class::isInstance) ? 1 : SELECTIVITY;
-    return with(then(step, "filter " + sql(conditions, " AND "), rows() * kept), output, List.of());
+    String text = "filter " + Columns.sql(conditions, " AND ");
+    return withPipeline(pipeline.then(selection, text, Cardinalities.ofFilter(this, conditions)));
   }
 
+  /** Replaces the columns. {@code EXPLAIN} lists those that are computed. */
   PlannedRows project(List<? extends NamedExpression> columns) {
-    return project(columns, /* shown= */ true);
-  }
-
-  /** Like {@link #project(List)}, for expressions that {@code EXPLAIN} may omit. */
-  PlannedRows project(List<? extends NamedExpression> columns, boolean shown) {
-    List<Attribute> result = columns.stream().map(NamedExpression::toAttribute).toList();
-    List<Expression> values =
-        columns.stream()
-            .map(each -> each instanceof Alias alias ? alias.child() : (Expression) each)
-            .toList();
-    CatalystExpressions expressions = translator();
-    var translated =
-        values.stream()
-            .map(
-                value ->
-                    value instanceof Attribute column
-                        ? reference(column, output)
-                        : expressions.translate(value))
-            .toList();
     List<Expression> computed =
-        values.stream().filter(value -> shown && !(value instanceof Attribute)).toList();
-    if (translated.equals(output.stream().map(column -> reference(column, output)).toList())) {
-      return with(pipeline, result, values);
-    }
-    return with(
-        then(
-            new PlanStep.Projection(translated),
-            computed.isEmpty() ? "" : "compute " + sql(computed, ", "),
-            rows()),
-        result,
-        values);
-  }
-
-  /** Returns the column for a value: the value itself, or a new column for {@link #adding}. */
-  static NamedExpression named(Expression value) {
-    return value instanceof Attribute column
-        ? column
-        : Trees.alias(value, Trees.attribute(Trees.sql(value), value.dataType(), value.nullable()));
-  }
-
-  /** Appends the columns that are computed. */
-  PlannedRows adding(Collection<NamedExpression> columns) {
+        columns.stream()
+            .map(Columns::valueOf)
+            .filter(value -> !(value instanceof Attribute))
+            .toList();
     return project(
-        Stream.concat(output.stream(), columns.stream().filter(Alias.class::isInstance)).toList());
+        columns, () -> computed.isEmpty() ? "" : "compute " + Columns.sql(computed, ", "));
+  }
+
+  /**
+   * Like {@link #project(List)}, without a line in {@code EXPLAIN}. It suits expressions that the
+   * user did not write, such as the division that completes {@code AVG(price)}.
+   */
+  PlannedRows projectWithoutExplain(List<? extends NamedExpression> columns) {
+    return project(columns, () -> "");
+  }
+
+  /**
+   * Appends those of the columns that are computed. Joins and sorts refer to their keys by
+   * position, so {@code ORDER BY a + b} needs a column for {@code a + b}.
+   */
+  PlannedRows withComputedColumns(List<NamedExpression> columns) {
+    List<NamedExpression> extended = new ArrayList<>(output);
+    columns.stream().filter(Alias.class::isInstance).forEach(extended::add);
+    return project(extended);
+  }
+
+  /**
+   * Sorts the rows. With a small limit, as in {@code ORDER BY total LIMIT 10}, each region or
+   * thread first reduces its rows to that number.
+   */
+  PlannedRows sort(List<SortOrder> order, RowLimit limit) {
+    List<NamedExpression> keyColumns =
+        order.stream().map(key -> Columns.named(key.child())).toList();
+    PlannedRows input = withComputedColumns(keyColumns);
+    List<SortKey> keys =
+        IntStream.range(0, order.size())
+            .mapToObj(i -> input.sortKey(keyColumns.get(i), order.get(i)))
+            .toList();
+    String text = Columns.sql(order, ", ");
+    Pipeline candidates = input.pipeline;
+    if (limit.rows() <= PlanValidator.TOP_N_ROWS_MAX) {
+      int count = (int) limit.rows();
+      candidates =
+          candidates.then(
+              new PlanStep.TopN(keys, count),
+              "top " + count + " by " + text,
+              Math.min(estimatedRows(), count));
+    }
+    return input.withPipeline(
+        Pipeline.of(new Pipeline.Sorted(candidates, keys, "sort by " + text)));
+  }
+
+  /**
+   * Returns the rows of a pipeline that computes new columns from these rows.
+   *
+   * @param leadingValues the expressions of the first columns, which inherit their domains. For
+   *     {@code SELECT city, COUNT(*) ... GROUP BY city}, this is {@code city}
+   */
+  PlannedRows derive(
+      Pipeline result, List<Attribute> columns, List<? extends Expression> leadingValues) {
+    Map<ExprId, ColumnDomain> resultDomains = new HashMap<>(domains);
+    for (int i = 0; i < leadingValues.size(); i++) {
+      resultDomains.put(columns.get(i).exprId(), domainOf(leadingValues.get(i)));
+    }
+    return new PlannedRows(result, columns, resultDomains, scope);
+  }
+
+  /** Appends a join step, whose result has columns of both inputs. */
+  PlannedRows join(PlannedRows build, Pipeline.Step step, List<Attribute> columns) {
+    Map<ExprId, ColumnDomain> resultDomains = new HashMap<>(domains);
+    resultDomains.putAll(build.domains);
+    return new PlannedRows(pipeline.then(step), columns, resultDomains, scope);
+  }
+
+  private PlannedRows withPipeline(Pipeline sameColumns) {
+    return new PlannedRows(sameColumns, output, domains, scope);
+  }
+
+  private PlannedRows project(List<? extends NamedExpression> columns, Supplier<String> text) {
+    List<Expression> values = columns.stream().map(Columns::valueOf).toList();
+    var translated = values.stream().map(this::translateProjected).toList();
+    boolean onlyRenames = translated.equals(output.stream().map(this::translateProjected).toList());
+    Pipeline result =
+        onlyRenames
+            ? pipeline
+            : pipeline.then(new PlanStep.Projection(translated), text.get(), estimatedRows());
+    return derive(result, columns.stream().map(NamedExpression::toAttribute).toList(), values);
+  }
+
+  /** Passes a column through even if the engine cannot compute with it, like a collated string. */
+  private io.arrowraft.coprocessor.plan.Expression translateProjected(Expression value) {
+    return value instanceof Attribute column
+        ? Columns.reference(column, output)
+        : translator().translate(value);
+  }
+
+  private SortKey sortKey(NamedExpression column, SortOrder order) {
+    return new SortKey(
+        translator().translate(column.toAttribute()),
+        order.direction() instanceof Descending$,
+        order.nullOrdering() instanceof NullsFirst$);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Plans Catalyst joins, aggregations and sorts over the connector's scans as {@linkplain
+ * Plans Catalyst joins, aggregations and sorts over scans as {@linkplain
  * io.arrowraft.spark.planner.pipeline pipelines} of the vectorized engine.
  *
  * <p>Reading order:
@@ -7,10 +7,11 @@
  * <ol>
  *   <li>{@code PipelinePlanner} translates a plan from its leaves up. {@code PlannedRows} is the
  *       result for one node.
- *   <li>{@code InnerJoins} orders adjacent inner joins, {@code HashJoins} creates one join, and
- *       {@code KeyClass} estimates its size. {@code Aggregations} translates an aggregation.
- *   <li>{@code StoreJoinRule} chooses the joins to push down in Spark, and {@code PushedJoinExec}
- *       runs them. The SQL server vectorizes every operator that it can.
+ *   <li>{@code InnerJoins} orders the inner joins of a {@code JoinGraph}, and {@code DirectedJoin}
+ *       chooses the sides of an outer, semi or anti join. Both create a {@code HashJoin} on {@code
+ *       EquivalentKeys}.
+ *   <li>{@code Aggregations} translates an aggregation.
+ *   <li>{@code Cardinalities} has all estimates and the assumptions behind them.
  * </ol>
  *
  * <p>Invariants:
@@ -18,9 +19,11 @@
  * <ol>
  *   <li>A join whose condition can fail keeps its inputs, so reordering causes no new error.
  *   <li>Planning reads no rows.
- *   <li>The plan that replaces an abandoned join is optimized without {@code StoreJoinRule}.
  * </ol>
  *
  * <p>Threading: a planner serves one plan, on the thread that optimizes it.
  */
+@NullMarked
 package io.arrowraft.spark.planner.join;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,84 +1,57 @@
 package io.arrowraft.spark.planner.pipeline;
 
-import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * Tracks which fraction of each scan's rows passes the join keys that have been sent to it, and
- * makes the decisions that depend on that. An execution records the actual numbers of keys, and an
- * estimate records the expected ones. Scans are compared by identity.
+ * The selectivities of the join keys that have been passed to the scans of one query.
+ *
+ * <pre>{@code
+ * FROM orders o JOIN customers c ON o.customer_id = c.id WHERE c.city = 'Oslo'
+ * }</pre>
+ *
+ * <p>If the build side returns 50 of 5,000 customers, their ids filter the scan of {@code orders},
+ * with a selectivity of 0.01. An execution records the actual numbers of keys, and an estimate
+ * records the expected ones.
  */
 final class KeyFilters {
-  /** A filter that keeps more of its keys than this costs more than it saves. */
-  private static final double USEFUL_FRACTION = 0.8;
+  /**
+   * For each scan object, the selectivity of the filter on each column, by its position in the
+   * table.
+   */
+  private final Map<TikvScan, Map<Integer, Double>> selectivities = new IdentityHashMap<>();
 
-  /** The cost of sending a build row to the stores, relative to that of receiving a row. */
-  private static final double BUILD_ROW_COST = 4;
-
-  /** For each scan, the fraction that passes the filter on each table position. */
-  private final Map<TikvScan, Map<Integer, Double>> fractions = new IdentityHashMap<>();
-
-  static boolean isUseful(Pipeline.KeyFilter filter, double keys) {
-    return keys <= KeySet.KEYS_MAX
-        && keys < USEFUL_FRACTION * Math.max(filter.values(), filter.targetValues());
-  }
-
-  void record(Pipeline.KeyFilter filter, Pipeline.Target target, double keys) {
-    fractions
+  /** Records a filter. Of several filters on one column, only the most selective is applied. */
+  void record(Pipeline.Target target, double selectivity) {
+    selectivities
         .computeIfAbsent(target.scan(), scan -> new HashMap<>())
-        .merge(target.position(), Math.min(1, keys / filter.targetValues()), Math::min);
+        .merge(target.position(), selectivity, Math::min);
+  }
+
+  /** Returns the fraction of a scan's rows that passes the filter on one column. */
+  double columnSelectivity(TikvScan scan, int position) {
+    return byColumn(scan).getOrDefault(position, 1.0);
   }
 
   /**
-   * Returns the fraction of a pipeline's estimated rows that remains. Call it before the pipeline's
-   * own joins record their keys, because the estimate already accounts for those.
+   * Returns the fraction of a pipeline's rows that remains, which is that of its most filtered
+   * scan. The same keys often filter several joined scans, so a product would count them twice.
    */
-  double fractionOf(Pipeline pipeline) {
-    return pipeline.scans().stream()
-        .mapToDouble(
-            scan ->
-                fractions.getOrDefault(scan, Map.of()).values().stream()
-                    .reduce(1.0, (a, b) -> a * b))
-        .min()
-        .orElse(1);
-  }
-
-  double fractionOf(TikvScan scan, int position) {
-    return fractions.get(scan).get(position);
-  }
-
-  /** Returns the estimated number of rows that a pipeline's source returns. */
-  double sourceRows(Pipeline pipeline) {
-    return pipeline.source().rows() * fractionOf(pipeline.before(0));
+  double pipelineSelectivity(Pipeline pipeline) {
+    return pipeline.scans().stream().mapToDouble(this::scanSelectivity).min().orElse(1);
   }
 
   /**
-   * Returns the estimated number of rows that reach a step.
-   *
-   * @param fraction the pipeline's {@link #fractionOf fraction}
+   * Filters on different columns, such as {@code customer_id} and {@code shop_id}, are assumed to
+   * be independent.
    */
-  double rowsBefore(Pipeline pipeline, int step, double fraction) {
-    double bySource =
-        fractionOf(pipeline.before(0))
-            * Math.max(pipeline.source().rows(), pipeline.before(step).rows());
-    return Math.min(bySource, fraction * pipeline.before(step).rows());
+  private double scanSelectivity(TikvScan scan) {
+    return byColumn(scan).values().stream().reduce(1.0, (product, column) -> product * column);
   }
 
-  /**
-   * Returns whether to buffer the probe rows of a join first, so that their keys can filter a
-   * larger build side. An outer, semi or anti join cannot simply exchange its sides.
-   */
-  boolean readsProbeFirst(Pipeline.Build build, double probeRows) {
-    return probeRows < build.rows().rows() * fractionOf(build.rows())
-        && build.probeFilters().stream().anyMatch(filter -> isUseful(filter, probeRows));
-  }
-
-  /** Returns whether running a pipeline in the stores saves more rows than it sends to them. */
-  boolean pays(Pipeline pipeline, double fraction, double buildRows) {
-    return sourceRows(pipeline) - rowsBefore(pipeline, pipeline.steps().size(), fraction)
-        > BUILD_ROW_COST * buildRows;
+  private Map<Integer, Double> byColumn(TikvScan scan) {
+    return selectivities.getOrDefault(scan, Map.of());
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.planner.pipeline;
 
+import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.spark.planner.scan.PipelineInput;
@@ -15,6 +16,13 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /**
  * A source of rows and the steps that they pass through. All columns are scalar.
+ *
+ * <pre>{@code
+ * SELECT c.city, SUM(o.total) FROM orders o
+ *   JOIN customers c ON o.customer_id = c.id GROUP BY c.city
+ *
+ * Aggregated( Scan(orders) -> join with Build(Scan(customers)) -> partial aggregation )
+ * }</pre>
  *
  * @param steps only the last may be a partial aggregation or a top-N
  */
@@ -73,18 +81,38 @@ public record Pipeline(Source source, List<Step> steps) {
   /**
    * The build side of a join.
    *
-   * @param filters the scans that the keys of the build side may filter
-   * @param probeFilters the scans of the build side that the keys of the probe rows may filter
+   * @param buildKeyFilters the scans that the keys of the build side may filter
+   * @param probeKeyFilters the scans of the build side that the keys of the probe rows may filter
    */
-  public record Build(Pipeline rows, List<KeyFilter> filters, List<KeyFilter> probeFilters) {}
+  public record Build(
+      Pipeline pipeline, List<KeyFilter> buildKeyFilters, List<KeyFilter> probeKeyFilters) {}
 
   /**
    * Permission to drop the rows of scans whose value is not in a column of buffered rows.
    *
-   * @param values the estimated number of distinct values that the column has without any filter
+   * @param sourceValues the estimated number of distinct values that the column has without any
+   *     filter
    * @param targetValues the same for the targets
    */
-  public record KeyFilter(int column, double values, double targetValues, List<Target> targets) {}
+  public record KeyFilter(
+      int column, double sourceValues, double targetValues, List<Target> targets) {
+    /** A filter that keeps more of the values than this costs more than it saves. */
+    private static final double SELECTIVITY_MAX = 0.8;
+
+    /**
+     * Returns whether this many keys fit in a request and exclude enough rows. The ids of the
+     * customers {@code WHERE city = 'Oslo'} do, and those of all customers do not.
+     */
+    boolean isWorthSending(double keys) {
+      return keys <= KeySet.KEYS_MAX
+          && keys < SELECTIVITY_MAX * Math.max(sourceValues, targetValues);
+    }
+
+    /** Returns the fraction of a target's rows that have one of this many keys. */
+    double selectivity(double keys) {
+      return Math.min(1, keys / targetValues);
+    }
+  }
 
   /** A column of a scan, by its position in the table. */
   public record Target(TikvScan scan, int position) {}
@@ -99,6 +127,16 @@ public record Pipeline(Source source, List<Step> steps) {
 
   public Pipeline then(Step step) {
     return new Pipeline(source, Stream.concat(steps.stream(), Stream.of(step)).toList());
+  }
+
+  /** Appends a step that is not a join. */
+  public Pipeline then(PlanStep operator, String text, double rows) {
+    return then(new Step(operator, text, rows, Optional.empty()));
+  }
+
+  /** Returns whether one of the steps is a join. */
+  public boolean hasJoin() {
+    return steps.stream().anyMatch(step -> step.build().isPresent());
   }
 
   /** Returns the pipeline that ends before a step. */
@@ -124,27 +162,28 @@ public record Pipeline(Source source, List<Step> steps) {
     Stream<Pipeline> inputs =
         Stream.concat(
             input().stream(),
-            steps.stream().flatMap(step -> step.build().stream()).map(Build::rows));
+            steps.stream().flatMap(step -> step.build().stream()).map(Build::pipeline));
     return Stream.concat(Stream.of(this), inputs.flatMap(Pipeline::tree));
   }
 
   /** Returns the pipeline that the source aggregates or sorts. */
   Optional<Pipeline> input() {
-    return source instanceof Aggregated groups
-        ? Optional.of(groups.input())
-        : source instanceof Sorted sorted ? Optional.of(sorted.input()) : Optional.empty();
+    if (source instanceof Aggregated groups) {
+      return Optional.of(groups.input());
+    }
+    return source instanceof Sorted sorted ? Optional.of(sorted.input()) : Optional.empty();
   }
 
   /** Returns all scans on which the rows depend. */
   public List<TikvScan> scans() {
-    return tree()
-        .map(Pipeline::source)
-        .flatMap(
-            each ->
-                each instanceof Scan scan
-                    ? Stream.of(scan.scan())
-                    : each instanceof HostRows host ? host.scans().stream() : Stream.empty())
-        .toList();
+    return tree().flatMap(pipeline -> pipeline.scansOfSource().stream()).toList();
+  }
+
+  private List<TikvScan> scansOfSource() {
+    if (source instanceof Scan scan) {
+      return List.of(scan.scan());
+    }
+    return source instanceof HostRows host ? host.scans() : List.of();
   }
 
   /**
@@ -155,7 +194,7 @@ public record Pipeline(Source source, List<Step> steps) {
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i).build().isPresent()) {
         costs.put(
-            i, build(i).rows().scans().stream().mapToDouble(TikvScan::estimateRowsRead).sum());
+            i, build(i).pipeline().scans().stream().mapToDouble(TikvScan::estimateRowsRead).sum());
       }
     }
     return costs.keySet().stream().sorted(Comparator.comparing(costs::get)).toList();
@@ -167,7 +206,7 @@ public record Pipeline(Source source, List<Step> steps) {
 
   /** Returns whether the stores can run all steps, which must include a join. */
   boolean mayRunInStores() {
-    if (!(source instanceof Scan scan) || steps.stream().allMatch(step -> step.build().isEmpty())) {
+    if (!(source instanceof Scan scan) || !hasJoin()) {
       return false;
     }
     PipelineInput input = scan.scan().pipelineInput();

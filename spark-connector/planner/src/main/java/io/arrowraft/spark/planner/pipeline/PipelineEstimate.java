@@ -1,14 +1,11 @@
 package io.arrowraft.spark.planner.pipeline;
 
 import io.arrowraft.table.DataType;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /** Predicts the work of a {@link PipelineExecution} by following its decisions with estimates. */
@@ -28,12 +25,12 @@ public final class PipelineEstimate {
   private final KeyFilters filters = new KeyFilters();
   private final Set<Pipeline> inStores = Collections.newSetFromMap(new IdentityHashMap<>());
   private final double rows;
-  private double received;
-  private double bytes;
+  private double rowsReceived;
+  private double bufferedBytes;
 
   PipelineEstimate(Pipeline root) {
     this.root = root;
-    rows = visit(root);
+    rows = simulate(root);
   }
 
   /** Returns the number of rows in the result. */
@@ -52,12 +49,12 @@ public final class PipelineEstimate {
 
   /** Returns the number of rows that the host receives if it runs the whole pipeline. */
   public double rowsReceived() {
-    return received;
+    return rowsReceived;
   }
 
   /** Returns the heap bytes of the rows that the host buffers. */
   public double bufferedBytes() {
-    return bytes;
+    return bufferedBytes;
   }
 
   /** Returns whether the stores are expected to run the steps of the outermost pipeline. */
@@ -65,103 +62,80 @@ public final class PipelineEstimate {
     return inStores.contains(root);
   }
 
-  /** Adds the work of a pipeline, and returns its number of rows. */
-  private double visit(Pipeline pipeline) {
-    double fraction = filters.fractionOf(pipeline);
-    double buildRows = 0;
-    double sentBytes = 0;
-    boolean streams = true;
-    for (int step : pipeline.joinsByCost()) {
-      Pipeline.Build build = pipeline.build(step);
-      double probeRows = filters.rowsBefore(pipeline, step, fraction);
-      if (filters.readsProbeFirst(build, probeRows)) {
-        streams = false;
-        buffer(pipeline.before(step).types(), probeRows, build.probeFilters());
-      }
-      double rows = visit(build.rows());
-      buffer(build.rows().types(), rows, build.filters());
-      buildRows += rows;
-      sentBytes += rows * SENT_VALUE_BYTES * build.rows().types().size();
-    }
-    double result = filters.rowsBefore(pipeline, pipeline.steps().size(), fraction);
-    if (streams
-        && pipeline.mayRunInStores()
-        && sentBytes <= PipelineExecution.SENT_BYTES_MAX
-        && filters.pays(pipeline, fraction, buildRows)) {
-      inStores.add(pipeline);
-      received += result;
-    } else if (pipeline.input().isPresent()) {
-      buffer(pipeline.source().types(), filters.sourceRows(pipeline), List.of());
-      visit(pipeline.input().get());
-    } else if (pipeline.source() instanceof Pipeline.Scan) {
-      received += filters.sourceRows(pipeline);
-    }
-    return result;
-  }
-
-  private void buffer(List<DataType> types, double rows, List<Pipeline.KeyFilter> keys) {
-    bytes +=
-        rows
-            * (ENTRY_BYTES
-                + types.stream()
-                    .mapToInt(type -> type.isByteString() ? STRING_BYTES : NUMBER_BYTES)
-                    .sum());
-    for (Pipeline.KeyFilter filter : keys) {
-      if (KeyFilters.isUseful(filter, rows)) {
-        filter.targets().forEach(target -> filters.record(filter, target, rows));
-      }
-    }
-  }
-
   /**
-   * Returns the lines for {@code EXPLAIN}. The inputs of a step are indented below it, and the
-   * first input of a join is its probe side.
+   * Returns the lines for {@code EXPLAIN}.
    *
    * @param hostPlans describes a plan that the host runs
    */
   public List<String> describe(
       Function<LogicalPlan, List<String>> hostPlans, PipelineProfile actual) {
-    return describe(root, hostPlans, actual);
+    return new PipelinePrinter(inStores, hostPlans, actual).lines(root);
   }
 
-  private List<String> describe(
-      Pipeline pipeline, Function<LogicalPlan, List<String>> hostPlans, PipelineProfile actual) {
-    List<String> lines;
-    if (pipeline.source() instanceof Pipeline.Scan scan) {
-      lines = List.of(actual.annotate(scan, "Coprocessor scan " + scan.scan().description()));
-    } else if (pipeline.source() instanceof Pipeline.HostRows host) {
-      lines = hostPlans.apply(host.plan());
-    } else {
-      String text =
-          pipeline.source() instanceof Pipeline.Sorted sorted
-              ? sorted.text()
-              : ((Pipeline.Aggregated) pipeline.source()).text();
-      lines =
-          below(
-              actual.annotate(pipeline.source(), "Vectorized " + text),
-              describe(pipeline.input().orElseThrow(), hostPlans, actual));
+  /**
+   * The build sides of one pipeline.
+   *
+   * @param buffersProbe whether a join reads its probe side first, which is then already in the
+   *     host
+   */
+  private record BuildSides(double rows, double encodedBytes, boolean buffersProbe) {
+    boolean canBeSent() {
+      return !buffersProbe && encodedBytes <= PipelineExecution.SENT_BYTES_MAX;
     }
-    for (Pipeline.Step step : pipeline.steps()) {
-      String place =
-          actual.ranInStores(step, inStores.contains(pipeline)) ? "Coprocessor " : "Vectorized ";
-      if (step.build().isPresent()) {
-        List<String> inputs = new ArrayList<>(lines);
-        inputs.addAll(describe(step.build().get().rows(), hostPlans, actual));
-        lines =
-            below(
-                actual.annotate(
-                    step,
-                    String.format(
-                        Locale.ROOT, "%s%s, about %,.0f rows", place, step.text(), step.rows())),
-                inputs);
-      } else if (!step.text().isEmpty()) {
-        lines = below(actual.annotate(step, place + step.text()), lines);
+  }
+
+  /** Adds the work of a pipeline, and returns its number of rows. */
+  private double simulate(Pipeline pipeline) {
+    PipelineCosts costs = new PipelineCosts(pipeline, filters);
+    BuildSides builds = simulateBuildSides(pipeline, costs);
+    int end = pipeline.steps().size();
+    double resultRows = costs.rowsBefore(end);
+    if (builds.canBeSent()
+        && pipeline.mayRunInStores()
+        && costs.isCheaperInStores(end, builds.rows())) {
+      inStores.add(pipeline);
+      rowsReceived += resultRows;
+    } else if (pipeline.input().isPresent()) {
+      buffer(pipeline.source().types(), costs.sourceRows());
+      simulate(pipeline.input().get());
+    } else if (pipeline.source() instanceof Pipeline.Scan) {
+      rowsReceived += costs.sourceRows();
+    }
+    return resultRows;
+  }
+
+  private BuildSides simulateBuildSides(Pipeline pipeline, PipelineCosts costs) {
+    double totalRows = 0;
+    double encodedBytes = 0;
+    boolean buffersProbe = false;
+    for (int step : pipeline.joinsByCost()) {
+      Pipeline.Build build = pipeline.build(step);
+      if (costs.shouldReadProbeFirst(step)) {
+        buffersProbe = true;
+        double probeRows = costs.rowsBefore(step);
+        buffer(pipeline.before(step).types(), probeRows);
+        publishKeys(probeRows, build.probeKeyFilters());
+      }
+      double buildRows = simulate(build.pipeline());
+      buffer(build.pipeline().types(), buildRows);
+      publishKeys(buildRows, build.buildKeyFilters());
+      totalRows += buildRows;
+      encodedBytes += buildRows * SENT_VALUE_BYTES * build.pipeline().types().size();
+    }
+    return new BuildSides(totalRows, encodedBytes, buffersProbe);
+  }
+
+  private void buffer(List<DataType> types, double rowCount) {
+    int valueBytes =
+        types.stream().mapToInt(type -> type.isByteString() ? STRING_BYTES : NUMBER_BYTES).sum();
+    bufferedBytes += rowCount * (ENTRY_BYTES + valueBytes);
+  }
+
+  private void publishKeys(double keys, List<Pipeline.KeyFilter> allowed) {
+    for (Pipeline.KeyFilter filter : allowed) {
+      if (filter.isWorthSending(keys)) {
+        filter.targets().forEach(target -> filters.record(target, filter.selectivity(keys)));
       }
     }
-    return lines;
-  }
-
-  private static List<String> below(String heading, List<String> lines) {
-    return Stream.concat(Stream.of(heading), lines.stream().map(line -> "  " + line)).toList();
   }
 }

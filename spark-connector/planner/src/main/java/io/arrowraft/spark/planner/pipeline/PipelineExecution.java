@@ -12,17 +12,14 @@ import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.operator.RowOrder;
 import io.arrowraft.coprocessor.engine.source.BatchReader;
 import io.arrowraft.coprocessor.engine.vector.BufferedRows;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanStep;
-import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.coprocessor.read.TableReader;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.runtime.threads.SystemRandom;
 import io.arrowraft.spark.planner.catalyst.Trees;
-import io.arrowraft.spark.planner.error.ClusterFailures;
 import io.arrowraft.spark.planner.scan.PipelineInput;
 import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.table.DataType;
@@ -38,9 +35,8 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
-import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.jspecify.annotations.Nullable;
 
 /** One execution of a pipeline. It owns the build sides until it is closed. */
 final class PipelineExecution implements AutoCloseable {
@@ -50,6 +46,7 @@ final class PipelineExecution implements AutoCloseable {
   /** A worker emits partial groups at this size, because larger tables miss the CPU caches. */
   private static final long PARTIAL_BYTES_MAX = 4L << 20;
 
+  private static final long UNLIMITED_BYTES = Long.MAX_VALUE / 2;
   private static final int HOST_BATCH_BYTES = 1 << 20;
   private static final int ROWS_PER_THREAD_MIN = 50_000;
   private static final SystemRandom RANDOM = new SystemRandom();
@@ -57,16 +54,19 @@ final class PipelineExecution implements AutoCloseable {
   private final PipelineRun run;
   private final PipelineHost host;
   private final Pipeline pipeline;
-  private final double fraction;
+  private final PipelineCosts costs;
   private final MemoryBudget memory;
   private final WorkMeter meter;
+
+  /** The build side of each join that has been computed, by the index of its step. */
   private final BufferedRows[] builds;
+
   private final List<Runnable> cleanups = new ArrayList<>();
 
-  /** The input of the step {@link #first}, if the steps before it have run. */
-  private BufferedRows buffered;
+  /** The input of the step {@link #nextStep}, if the steps before it have run. */
+  private @Nullable BufferedRows bufferedProbe;
 
-  private int first;
+  private int nextStep;
 
   /** A source and the steps that remain for this process. */
   private record Work(
@@ -75,35 +75,36 @@ final class PipelineExecution implements AutoCloseable {
       List<PlanStep> steps,
       Map<BuildSide, JoinTable> tables,
       int threads,
-      StepProbes probes) {}
+      @Nullable StepProbes probes) {}
 
   PipelineExecution(PipelineRun run, Pipeline pipeline) {
     this.run = run;
     this.pipeline = pipeline;
     host = run.host;
-    fraction = run.filters.fractionOf(pipeline);
-    memory = budget(false);
+    costs = new PipelineCosts(pipeline, run.filters);
+    memory = bufferBudget();
     meter = meter(() -> false);
     builds = new BufferedRows[pipeline.steps().size()];
   }
 
   /** Computes the build sides of the steps before {@code end}, and passes on their keys. */
-  private void prepare(int end) {
+  private void computeBuildSides(int end) {
     for (int step : pipeline.joinsByCost()) {
       if (step >= end || builds[step] != null) {
         continue;
       }
       Pipeline.Build build = pipeline.build(step);
-      if (run.filters.readsProbeFirst(build, run.filters.rowsBefore(pipeline, step, fraction))) {
+      if (costs.shouldReadProbeFirst(step)) {
         BufferedRows probe = new BufferedRows(pipeline.before(step).types(), memory);
         run.profile.run(pipeline.steps().get(step), () -> drain(step, probe::append));
-        buffered = probe;
-        first = step;
-        run.publish(probe, build.probeFilters());
+        bufferedProbe = probe;
+        nextStep = step;
+        run.publish(probe, build.probeKeyFilters());
       }
-      builds[step] = new BufferedRows(build.rows().types(), memory);
-      run.profile.run(pipeline.steps().get(step), () -> drain(build.rows(), builds[step]::append));
-      run.publish(builds[step], build.filters());
+      builds[step] = new BufferedRows(build.pipeline().types(), memory);
+      run.profile.run(
+          pipeline.steps().get(step), () -> drain(build.pipeline(), builds[step]::append));
+      run.publish(builds[step], build.buildKeyFilters());
     }
   }
 
@@ -113,28 +114,36 @@ final class PipelineExecution implements AutoCloseable {
    * @param rowsMax if the scan alone would return more rows, the steps go to the stores at any cost
    */
   Optional<PipelineInput> inStores(double rowsMax) {
-    prepare(builds.length);
+    computeBuildSides(builds.length);
     return inStores(pipeline, rowsMax);
   }
 
   /** Returns the estimated number of rows that this process would read from the stores next. */
   double sourceRows() {
-    return buffered == null && pipeline.source() instanceof Pipeline.Scan
-        ? run.filters.sourceRows(pipeline)
+    return bufferedProbe == null && pipeline.source() instanceof Pipeline.Scan
+        ? costs.sourceRows()
         : 0;
   }
 
   private Optional<PipelineInput> inStores(Pipeline part, double rowsMax) {
-    List<BufferedRows> sides =
-        Arrays.stream(builds, 0, part.steps().size()).filter(Objects::nonNull).toList();
-    if (buffered != null
-        || !part.mayRunInStores()
-        || !JoinTable.fitInStore(sides)
-        || !(run.filters.sourceRows(part) > rowsMax
-            || run.filters.pays(
-                part, fraction, sides.stream().mapToLong(BufferedRows::count).sum()))) {
-      return Optional.empty();
-    }
+    return shouldRunInStores(part, rowsMax) ? requestWithBuildSides(part) : Optional.empty();
+  }
+
+  private boolean shouldRunInStores(Pipeline part, double rowsMax) {
+    int end = part.steps().size();
+    List<BufferedRows> sides = Arrays.stream(builds, 0, end).filter(Objects::nonNull).toList();
+    boolean canRunInStores =
+        bufferedProbe == null && part.mayRunInStores() && JoinTable.fitInStore(sides);
+    long buildRows = sides.stream().mapToLong(BufferedRows::count).sum();
+    return canRunInStores
+        && (costs.sourceRows() > rowsMax || costs.isCheaperInStores(end, buildRows));
+  }
+
+  /**
+   * Adds the steps and their build sides to the scan. Returns empty if they exceed the limits of a
+   * request.
+   */
+  private Optional<PipelineInput> requestWithBuildSides(Pipeline part) {
     List<PlanStep> steps = new ArrayList<>();
     Map<UUID, byte[]> sent = new HashMap<>();
     int bytesLeft = SENT_BYTES_MAX;
@@ -167,65 +176,87 @@ final class PipelineExecution implements AutoCloseable {
 
   /** Starts the source of the steps before {@code end}. */
   private Work open(int end) {
-    prepare(end);
+    computeBuildSides(end);
     Pipeline part = pipeline.before(end);
     Optional<PipelineInput> pushed = inStores(part, Double.POSITIVE_INFINITY);
-    if (pushed.isPresent()) {
-      return new Work(
-          run.profile.timed(part.source(), reader(part, pushed.get())),
-          part.types(),
-          List.of(),
-          Map.of(),
-          1,
-          null);
-    }
-    List<Pipeline.Step> remaining = part.steps().subList(first, end);
-    List<PlanStep> steps = remaining.stream().map(Pipeline.Step::operator).toList();
-    Map<BuildSide, JoinTable> tables = new IdentityHashMap<>();
-    for (int i = 0; i < steps.size(); i++) {
-      if (steps.get(i) instanceof PlanStep.HashJoin join) {
-        BufferedRows rows = builds[first + i];
-        tables.put(
-            join.build(),
-            run.profile.time(
-                remaining.get(i), () -> new JoinTable(rows, join.build().keys(), memory, meter)));
-      }
-    }
-    // The host's operators are confined to this thread, and sorted rows must keep their order.
-    boolean serial =
-        steps.isEmpty()
-            || (buffered == null
-                && (part.source() instanceof Pipeline.HostRows
-                    || part.source() instanceof Pipeline.Sorted));
-    double rows = buffered == null ? run.filters.sourceRows(part) : buffered.count();
-    int threads =
-        serial ? 1 : (int) Math.max(1, Math.min(host.threads(), rows / ROWS_PER_THREAD_MIN));
-    BatchReader source =
-        buffered == null
-            ? run.profile.timed(part.source(), run.profile.time(part.source(), this::source))
-            : BatchReader.of(buffered, IntUnaryOperator.identity());
-    StepProbes probes = run.profile.probes(buffered == null ? part.source() : null, remaining);
-    return new Work(source, pipeline.before(first).types(), steps, tables, threads, probes);
+    return pushed.isPresent() ? openInStores(part, pushed.get()) : openInHost(part);
   }
 
-  private BatchReader source() {
+  private Work openInStores(Pipeline part, PipelineInput request) {
+    BatchReader result = run.profile.timed(part.source(), reader(part, request));
+    return new Work(
+        result, part.types(), List.of(), Map.of(), /* threads= */ 1, /* probes= */ null);
+  }
+
+  private Work openInHost(Pipeline part) {
+    List<Pipeline.Step> remaining = part.steps().subList(nextStep, part.steps().size());
+    List<PlanStep> steps = remaining.stream().map(Pipeline.Step::operator).toList();
+    Map<BuildSide, JoinTable> tables = hashTables(part.steps().size());
+    int threads = steps.isEmpty() ? 1 : threadCount();
+    BatchReader source =
+        bufferedProbe == null
+            ? run.profile.timed(part.source(), run.profile.time(part.source(), this::openSource))
+            : BatchReader.of(bufferedProbe, IntUnaryOperator.identity());
+    StepProbes probes = run.profile.probes(bufferedProbe == null ? part.source() : null, remaining);
+    return new Work(source, pipeline.before(nextStep).types(), steps, tables, threads, probes);
+  }
+
+  /** Builds the hash tables of the remaining joins before {@code end}. */
+  private Map<BuildSide, JoinTable> hashTables(int end) {
+    Map<BuildSide, JoinTable> tables = new IdentityHashMap<>();
+    for (int i = nextStep; i < end; i++) {
+      Pipeline.Step step = pipeline.steps().get(i);
+      if (step.operator() instanceof PlanStep.HashJoin join) {
+        BufferedRows rows = builds[i];
+        tables.put(
+            join.build(),
+            run.profile.time(step, () -> new JoinTable(rows, join.build().keys(), memory, meter)));
+      }
+    }
+    return tables;
+  }
+
+  private int threadCount() {
+    // The host's operators are confined to this thread, and sorted rows must keep their order.
+    boolean hasSerialSource =
+        pipeline.source() instanceof Pipeline.HostRows
+            || pipeline.source() instanceof Pipeline.Sorted;
+    if (bufferedProbe == null && hasSerialSource) {
+      return 1;
+    }
+    double rows = bufferedProbe == null ? costs.sourceRows() : bufferedProbe.count();
+    return (int) Math.max(1, Math.min(host.threads(), rows / ROWS_PER_THREAD_MIN));
+  }
+
+  private BatchReader openSource() {
     Pipeline.Source source = pipeline.source();
     if (source instanceof Pipeline.Scan scan) {
-      return reader(pipeline.before(0), run.start(scan.scan(), scan.scan().pipelineInput()));
-    } else if (source instanceof Pipeline.HostRows plan) {
-      PipelineHost.Rows rows = host.open(plan.plan());
-      cleanups.add(rows::close);
-      List<Attribute> columns = List.copyOf(Trees.list(plan.plan().output()));
-      return batch -> VectorValues.fill(batch, rows, columns, HOST_BATCH_BYTES);
+      return reader(Pipeline.of(scan), run.start(scan.scan(), scan.scan().pipelineInput()));
+    } else if (source instanceof Pipeline.HostRows hosted) {
+      return openHostRows(hosted);
+    } else if (source instanceof Pipeline.Sorted sorted) {
+      return sort(sorted);
     }
-    BufferedRows rows = new BufferedRows(source.types(), memory);
-    if (source instanceof Pipeline.Sorted sorted) {
-      drain(sorted.input(), rows::append);
-      int[] order = RowOrder.of(rows, sorted.keys(), memory, meter);
-      return BatchReader.of(rows, position -> order[position]);
-    }
-    Pipeline.Aggregated groups = (Pipeline.Aggregated) source;
-    MemoryBudget state = budget(false);
+    return aggregate((Pipeline.Aggregated) source);
+  }
+
+  private BatchReader openHostRows(Pipeline.HostRows hosted) {
+    PipelineHost.Rows rows = host.open(hosted.plan());
+    cleanups.add(rows::close);
+    List<Attribute> columns = List.copyOf(Trees.list(hosted.plan().output()));
+    return batch -> VectorValues.fill(batch, rows, columns, HOST_BATCH_BYTES);
+  }
+
+  private BatchReader sort(Pipeline.Sorted sorted) {
+    BufferedRows rows = new BufferedRows(sorted.types(), memory);
+    drain(sorted.input(), rows::append);
+    int[] order = RowOrder.of(rows, sorted.keys(), memory, meter);
+    return BatchReader.of(rows, position -> order[position]);
+  }
+
+  private BatchReader aggregate(Pipeline.Aggregated groups) {
+    BufferedRows rows = new BufferedRows(groups.types(), memory);
+    MemoryBudget state = bufferBudget();
     try {
       FinalAggregation aggregation =
           new FinalAggregation(
@@ -240,7 +271,7 @@ final class PipelineExecution implements AutoCloseable {
 
   /** Opens a request that contains the scan and the steps of {@code pushed}. */
   private BatchReader reader(Pipeline pushed, PipelineInput input) {
-    MemoryBudget inFlight = budget(false);
+    MemoryBudget inFlight = bufferBudget();
     TableReader scan = input.open();
     ScanReader reader = new ScanReader(scan, host, inFlight);
     cleanups.add(() -> run.profile.afterScan(pushed, scan::statistics));
@@ -262,79 +293,38 @@ final class PipelineExecution implements AutoCloseable {
         host.executor(),
         work.threads(),
         stopped -> {
-          MemoryBudget own = budget(true);
+          MemoryBudget budget = workerBudget();
           try {
-            BatchExecutor executor = executor(work, own, meter(stopped));
+            BatchExecutor executor = executor(work, budget, meter(stopped));
             for (RowBatch batch = executor.next(); batch != null; batch = executor.next()) {
               synchronized (work) {
                 timed.accept(batch);
               }
             }
           } finally {
-            own.close();
+            budget.close();
           }
         });
   }
 
   /** Returns the result as rows, which this thread computes on demand. Closing them closes this. */
   PipelineHost.Rows rows() {
-    return new PipelineHost.Rows() {
-      private BatchExecutor executor;
-      private RowBatch batch = new RowBatch(0);
-      private int position;
-
-      @Override
-      public InternalRow next() {
-        while (batch != null && position == batch.count) {
-          batch = nextBatch();
-          position = 0;
-        }
-        if (batch == null) {
-          return null;
-        }
-        Object[] values = new Object[batch.columns.length];
-        for (int c = 0; c < values.length; c++) {
-          values[c] = VectorValues.get(batch.resolved(c), position);
-        }
-        position++;
-        return new GenericInternalRow(values);
-      }
-
-      @Override
-      public boolean isBuffered() {
-        return batch == null || position < batch.count;
-      }
-
-      private RowBatch nextBatch() {
-        try {
-          if (executor == null) {
-            MemoryBudget own = budget(true);
-            cleanups.add(own::close);
-            executor = executor(open(builds.length), own, meter);
-          }
-          return executor.next();
-        } catch (EvaluationException failed) {
-          throw ClusterFailures.translate(
-              ReadFailedException.planFailed(failed.getMessage(), failed.error().number()));
-        }
-      }
-
-      @Override
-      public void close() {
-        batch = null;
-        executor = null;
-        PipelineExecution.this.close();
-      }
-    };
+    return new BatchRows(this::startOnThisThread, this::close);
   }
 
-  private BatchExecutor executor(Work work, MemoryBudget budget, WorkMeter own) {
+  private BatchExecutor startOnThisThread() {
+    MemoryBudget budget = workerBudget();
+    cleanups.add(budget::close);
+    return executor(open(builds.length), budget, meter);
+  }
+
+  private BatchExecutor executor(Work work, MemoryBudget budget, WorkMeter workMeter) {
     return new BatchExecutor(
         work.source(),
         work.types(),
         work.steps(),
         work.tables()::get,
-        new ExpressionCompiler(run.ansi, budget, own),
+        new ExpressionCompiler(run.ansi, budget, workMeter),
         budget,
         work.probes());
   }
@@ -348,14 +338,22 @@ final class PipelineExecution implements AutoCloseable {
   }
 
   /** Returns a budget that only the host limits. */
-  private MemoryBudget budget(boolean emitsPartialResults) {
-    MemoryAccount account = MemoryAccount.of(host::reserve, host::release);
-    long unlimited = Long.MAX_VALUE / 2;
+  private MemoryBudget bufferBudget() {
     return new MemoryBudget(
-        emitsPartialResults ? PARTIAL_BYTES_MAX : unlimited,
-        unlimited,
-        account,
-        emitsPartialResults);
+        UNLIMITED_BYTES, UNLIMITED_BYTES, hostAccount(), /* canEmitPartialResults= */ false);
+  }
+
+  /**
+   * Returns a budget under which an aggregation or a top-N emits partial results when it grows
+   * large.
+   */
+  private MemoryBudget workerBudget() {
+    return new MemoryBudget(
+        PARTIAL_BYTES_MAX, UNLIMITED_BYTES, hostAccount(), /* canEmitPartialResults= */ true);
+  }
+
+  private MemoryAccount hostAccount() {
+    return MemoryAccount.of(host::reserve, host::release);
   }
 
   @Override
@@ -365,7 +363,7 @@ final class PipelineExecution implements AutoCloseable {
     } finally {
       cleanups.clear();
       Arrays.fill(builds, null);
-      buffered = null;
+      bufferedProbe = null;
       memory.close();
     }
   }

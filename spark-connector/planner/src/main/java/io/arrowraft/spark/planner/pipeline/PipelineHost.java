@@ -3,13 +3,14 @@ package io.arrowraft.spark.planner.pipeline;
 import java.util.concurrent.Executor;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.jspecify.annotations.Nullable;
 
 /** The process that runs the steps of pipelines outside the stores. */
 public interface PipelineHost {
   /** Rows of Catalyst values. Confined to the thread of the query. */
   interface Rows extends AutoCloseable {
     /** Returns the next row, which is valid until the next call, or null after the last. */
-    InternalRow next();
+    @Nullable InternalRow next();
 
     /** Returns whether {@link #next} returns without computing or waiting. */
     default boolean isBuffered() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the sources and steps of a query's pipelines for {@code EXPLAIN ANALYZE}. Confined to
@@ -22,7 +23,7 @@ public final class PipelineProfile {
   /** Measures nothing. */
   static final PipelineProfile OFF = new PipelineProfile(null);
 
-  private final QueryProfile profile;
+  private final @Nullable QueryProfile profile;
   private final Set<Pipeline.Step> inStores = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**
@@ -30,7 +31,7 @@ public final class PipelineProfile {
    *
    * @param profile null to measure nothing
    */
-  public PipelineProfile(QueryProfile profile) {
+  public PipelineProfile(@Nullable QueryProfile profile) {
     this.profile = profile;
   }
 
@@ -92,7 +93,7 @@ public final class PipelineProfile {
    *
    * @param source null if the rows of the input are counted elsewhere
    */
-  StepProbes probes(Pipeline.Source source, List<Pipeline.Step> steps) {
+  @Nullable StepProbes probes(Pipeline.@Nullable Source source, List<Pipeline.Step> steps) {
     if (profile == null) {
       return null;
     }

@@ -63,7 +63,8 @@ public final class PipelineRun {
     started.add(scan);
     return input.filteredBy(
         keys.getOrDefault(scan, Map.of()).entrySet().stream()
-            .sorted(Comparator.comparingDouble(each -> filters.fractionOf(scan, each.getKey())))
+            .sorted(
+                Comparator.comparingDouble(each -> filters.columnSelectivity(scan, each.getKey())))
             .map(Map.Entry::getValue)
             .toList());
   }
@@ -73,12 +74,12 @@ public final class PipelineRun {
     for (Pipeline.KeyFilter filter : allowed) {
       for (Pipeline.Target target : filter.targets()) {
         if (started.contains(target.scan())
-            || (rows.count() > EXAMINED_ROWS_MAX && !KeyFilters.isUseful(filter, rows.count()))) {
+            || (rows.count() > EXAMINED_ROWS_MAX && !filter.isWorthSending(rows.count()))) {
           continue;
         }
         JoinKeys found = keysOf(rows.column(filter.column()), rows.count(), target);
-        if (KeyFilters.isUseful(filter, found.size())) {
-          filters.record(filter, target, found.size());
+        if (filter.isWorthSending(found.size())) {
+          filters.record(target, filter.selectivity(found.size()));
           keys.computeIfAbsent(target.scan(), scan -> new TreeMap<>())
               .merge(
                   target.position(),

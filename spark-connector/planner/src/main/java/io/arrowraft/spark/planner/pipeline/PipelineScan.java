@@ -19,6 +19,7 @@ import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pipeline as the scan of a Catalyst relation. The SQL server runs it with a {@link PipelineRun}.
@@ -31,7 +32,7 @@ public final class PipelineScan implements Batch, SupportsReportStatistics {
   private final LogicalPlan equivalent;
   private final boolean ansi;
   private final PipelineEstimate estimate;
-  private DriverExecution execution;
+  private @Nullable DriverExecution execution;
 
   /**
    * Creates a scan in the current session's evaluation mode.

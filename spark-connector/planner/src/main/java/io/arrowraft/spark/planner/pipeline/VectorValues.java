@@ -12,12 +12,13 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.types.Decimal;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between the values of vectors and those of Catalyst. */
 final class VectorValues {
   private VectorValues() {}
 
-  static Object get(Vector vector, int row) {
+  static @Nullable Object get(Vector vector, int row) {
     if (vector.isNull(row)) {
       return null;
     }
@@ -47,7 +48,7 @@ final class VectorValues {
     };
   }
 
-  static void set(Vector vector, int row, Object value) {
+  static void set(Vector vector, int row, @Nullable Object value) {
     if (value == null) {
       vector.markNull(row);
     } else if (vector instanceof BytesVector text) {

@@ -9,7 +9,8 @@
  *       a join is another pipeline. {@code PipelineScan} is its leaf in a Catalyst plan.
  *   <li>{@code PipelineExecution} computes the build sides, smallest first, and passes their keys
  *       to the scans that have not started ({@code KeyFilters}). It then runs the steps in the
- *       stores if that saves more rows than it sends, and otherwise on {@code Workers}.
+ *       stores if that saves more rows than it sends ({@code PipelineCosts}), and otherwise on
+ *       {@code Workers}.
  *   <li>{@code PipelineEstimate} predicts these decisions, for routing and for {@code EXPLAIN}.
  *   <li>{@code PipelineHost} is the process. {@code DriverExecution} is that of Spark.
  * </ol>
@@ -25,4 +26,7 @@
  * <p>Threading: plans are immutable. A run is confined to the thread of its query, and waits for
  * its workers before it returns.
  */
+@NullMarked
 package io.arrowraft.spark.planner.pipeline;
+
+import org.jspecify.annotations.NullMarked;
