@@ -17,6 +17,7 @@ import io.arrowraft.table.row.TableKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates how many rows a scan reads and returns. Each estimate is fetched from the cluster
@@ -41,7 +42,7 @@ public final class ScanEstimates {
   private final ClusterReader cluster;
   private final TableSchema schema;
   private final KeySelection keys;
-  private RangeSize scanned;
+  private @Nullable RangeSize scanned;
 
   /**
    * Creates the estimates for one scan.

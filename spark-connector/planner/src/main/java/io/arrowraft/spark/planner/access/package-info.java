@@ -20,4 +20,7 @@
  *
  * <p>Threading: paths are immutable and estimates are thread-safe.
  */
+@NullMarked
 package io.arrowraft.spark.planner.access;
+
+import org.jspecify.annotations.NullMarked;

@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the batches of the stores, and then runs their plan over {@link UncommittedRows}. The
@@ -39,8 +40,8 @@ final class OverlayReader implements TableReader {
   private final MemoryAccount memory;
 
   // Both are null until the stores have returned their last batch.
-  private BatchDecoder decoder;
-  private CoprocessorExecutor executor;
+  private @Nullable BatchDecoder decoder;
+  private @Nullable CoprocessorExecutor executor;
   private boolean closed;
 
   /**
@@ -70,7 +71,7 @@ final class OverlayReader implements TableReader {
       decoder = new BatchDecoder(plan.plan(), allocator);
     }
     try {
-      return nextWritten().map(batch -> decoder.decodeCopy(batch.message()));
+      return nextWritten().map(EncodedBatch::message).map(decoder::decodeCopy);
     } catch (EvaluationException failed) {
       throw ReadFailedException.planFailed(failed.getMessage(), failed.error().number());
     } catch (MemoryLimitExceeded | CorruptRowException | UnsupportedVariantException failed) {

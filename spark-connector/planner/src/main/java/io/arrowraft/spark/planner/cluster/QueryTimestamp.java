@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The read timestamp that all scans of a query share on one cluster. It is fetched lazily, when the
@@ -34,7 +35,7 @@ public final class QueryTimestamp {
    * The timestamp that this one was unified with, or null. Used only in sessions that started
    * without the connector's rules.
    */
-  private QueryTimestamp shared;
+  private @Nullable QueryTimestamp shared;
 
   private QueryTimestamp(ClusterReader cluster, boolean userSpecified, OptionalLong value) {
     this.cluster = cluster;

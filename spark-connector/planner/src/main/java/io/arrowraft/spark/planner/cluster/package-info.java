@@ -22,4 +22,7 @@
  *
  * <p>Threading: cluster objects are thread-safe. Calls block, with a timeout.
  */
+@NullMarked
 package io.arrowraft.spark.planner.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -23,6 +23,7 @@ import org.apache.spark.sql.vectorized.ColumnVector;
 import org.apache.spark.sql.vectorized.ColumnarArray;
 import org.apache.spark.sql.vectorized.ColumnarMap;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A column vector that reads the buffers of an Arrow vector, which it does not own. Call {@link
@@ -42,13 +43,14 @@ final class ArrowResultVector extends ColumnVector {
   private final ColumnVector[] children;
 
   /** The values that {@link #vector} indexes, or null if it contains the values itself. */
-  private ArrowResultVector dictionary;
+  private @Nullable ArrowResultVector dictionary;
 
   private ArrowBuf validity;
   private ArrowBuf offsets;
   private ArrowBuf data;
   private int nullCount;
 
+  @SuppressWarnings("NullAway.Init") // refresh() sets the buffers that the vector's type has
   private ArrowResultVector(DataType type, FieldVector vector, ColumnVector[] children) {
     super(type);
     this.vector = vector;
@@ -132,8 +134,12 @@ final class ArrowResultVector extends ColumnVector {
   private void refresh() {
     boolean variableWidth = vector instanceof BaseVariableWidthVector;
     validity = vector.getValidityBuffer();
-    offsets = variableWidth || vector instanceof ListVector ? vector.getOffsetBuffer() : null;
-    data = variableWidth || vector instanceof FixedWidthVector ? vector.getDataBuffer() : null;
+    if (variableWidth || vector instanceof ListVector) {
+      offsets = vector.getOffsetBuffer();
+    }
+    if (variableWidth || vector instanceof FixedWidthVector) {
+      data = vector.getDataBuffer();
+    }
     nullCount = vector.getNullCount();
     refresh(children);
     if (dictionary != null) {
@@ -146,7 +152,7 @@ final class ArrowResultVector extends ColumnVector {
   }
 
   /** Returns the values that the rows index, or null if the column is not dictionary-encoded. */
-  ArrowResultVector dictionary() {
+  @Nullable ArrowResultVector dictionary() {
     return dictionary;
   }
 
@@ -213,14 +219,14 @@ final class ArrowResultVector extends ColumnVector {
   }
 
   @Override
-  public Decimal getDecimal(int row, int precision, int scale) {
+  public @Nullable Decimal getDecimal(int row, int precision, int scale) {
     return isNullAt(row)
         ? null
         : Decimal.apply(((DecimalVector) vector).getObjectNotNull(row), precision, scale);
   }
 
   @Override
-  public UTF8String getUTF8String(int row) {
+  public @Nullable UTF8String getUTF8String(int row) {
     if (isNullAt(row)) {
       return null;
     }
@@ -232,7 +238,7 @@ final class ArrowResultVector extends ColumnVector {
   }
 
   @Override
-  public byte[] getBinary(int row) {
+  public byte @Nullable [] getBinary(int row) {
     if (isNullAt(row)) {
       return null;
     }
@@ -245,14 +251,14 @@ final class ArrowResultVector extends ColumnVector {
   }
 
   @Override
-  public ColumnarArray getArray(int row) {
+  public @Nullable ColumnarArray getArray(int row) {
     return isNullAt(row)
         ? null
         : new ColumnarArray(children[0], offset(row), offset(row + 1) - offset(row));
   }
 
   @Override
-  public ColumnarMap getMap(int row) {
+  public @Nullable ColumnarMap getMap(int row) {
     return isNullAt(row)
         ? null
         : new ColumnarMap(children[0], children[1], offset(row), offset(row + 1) - offset(row));

@@ -13,6 +13,7 @@ import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.vectorized.ColumnVector;
 import org.apache.spark.unsafe.Platform;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a task's columns into Spark's own vectors for Apache DataFusion Comet. Comet copies every
@@ -132,7 +133,7 @@ final class CometVectors implements AutoCloseable {
     }
 
     @Override
-    public byte[] decodeToBinary(int id) {
+    public byte @Nullable [] decodeToBinary(int id) {
       return values.getBinary(id);
     }
 

@@ -10,6 +10,7 @@ import org.apache.spark.sql.vectorized.ColumnarArray;
 import org.apache.spark.sql.vectorized.ColumnarMap;
 import org.apache.spark.unsafe.Platform;
 import org.apache.spark.unsafe.types.UTF8String;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A column vector for decimals of up to 18 digits that reads the low 64 bits of Arrow's 128-bit
@@ -64,7 +65,7 @@ final class DecimalLongColumnVector extends ColumnVector {
   }
 
   @Override
-  public Decimal getDecimal(int row, int wantedPrecision, int wantedScale) {
+  public @Nullable Decimal getDecimal(int row, int wantedPrecision, int wantedScale) {
     if (isNullAt(row)) {
       return null;
     }

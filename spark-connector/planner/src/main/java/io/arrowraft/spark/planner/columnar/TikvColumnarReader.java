@@ -6,6 +6,7 @@ import io.arrowraft.coprocessor.read.TableReader;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.spark.TaskContext;
@@ -15,6 +16,7 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.vectorized.ColumnVector;
 import org.apache.spark.sql.vectorized.ColumnarBatch;
 import org.apache.spark.util.TaskCompletionListener;
+import org.jspecify.annotations.Nullable;
 
 /** Passes a task's Arrow batches from the stores to Spark without converting them to rows. */
 public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> {
@@ -23,11 +25,11 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
   private final TableReader reader;
 
   /** Null unless Comet converts the batches. */
-  private final CometVectors comet;
+  private final @Nullable CometVectors comet;
 
   private List<FieldVector> wrapped = List.of();
   private ColumnVector[] columns = new ColumnVector[0];
-  private ColumnarBatch batch;
+  private @Nullable ColumnarBatch batch;
   private boolean closed;
 
   /**
@@ -70,7 +72,7 @@ public final class TikvColumnarReader implements PartitionReader<ColumnarBatch> 
 
   @Override
   public ColumnarBatch get() {
-    return batch;
+    return Objects.requireNonNull(batch, "The reader has no current batch");
   }
 
   /**

@@ -16,4 +16,7 @@
  *
  * <p>Threading: a reader is confined to its task's thread.
  */
+@NullMarked
 package io.arrowraft.spark.planner.columnar;
+
+import org.jspecify.annotations.NullMarked;

@@ -51,7 +51,7 @@ public final class AlterTableTranslator {
       RestatedDefinition.essential(table, changes).forEach(alteration::collect);
       return alteration.validatedChanges();
     } catch (SchemaException | ValueException rejected) {
-      throw TikvException.of(TikvException.Code.INVALID_REQUEST, rejected.getMessage(), rejected);
+      throw TikvException.wrap(TikvException.Code.INVALID_REQUEST, rejected);
     }
   }
 

@@ -23,6 +23,7 @@ import org.apache.spark.sql.connector.catalog.ColumnDefaultValue;
 import org.apache.spark.sql.connector.catalog.DefaultValue;
 import org.apache.spark.sql.connector.expressions.LiteralValue;
 import org.apache.spark.sql.types.DataType;
+import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Converts table columns and their default values to and from Spark's representation. */
@@ -115,7 +116,7 @@ public final class ColumnDefaults {
    *
    * @param given the default, or null if there is none
    */
-  static Translated translate(String column, DataType type, DefaultValue given) {
+  static Translated translate(String column, DataType type, @Nullable DefaultValue given) {
     if (given == null) {
       return new Translated(Optional.empty(), Optional.empty());
     }
@@ -137,7 +138,7 @@ public final class ColumnDefaults {
 
   /** Translates a new default for a column, which Spark may see in a converted type. */
   static Translated translate(
-      TableSchema table, io.arrowraft.table.Column column, DefaultValue given) {
+      TableSchema table, io.arrowraft.table.Column column, @Nullable DefaultValue given) {
     TableMapping mapping = TableMapping.of(table, NativeTypes.NONE);
     MappedColumn mapped = mapping.mapped(column).orElse(null);
     if (mapped != null
@@ -152,7 +153,7 @@ public final class ColumnDefaults {
   }
 
   /** Returns the value of a constant expression as the Java type that the client accepts. */
-  static Object evaluate(String column, Expression constant) {
+  static @Nullable Object evaluate(String column, Expression constant) {
     Object[] value = {constant.eval(InternalRow.empty())};
     return SparkValues.value(new GenericInternalRow(value), 0, constant.dataType(), column);
   }

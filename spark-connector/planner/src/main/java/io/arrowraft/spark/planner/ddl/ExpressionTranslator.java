@@ -64,6 +64,7 @@ import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.runtime.BoxedUnit;
 
@@ -91,7 +92,7 @@ final class ExpressionTranslator {
   private final String owner;
   private final String sql;
   private final ZoneId zone;
-  private final Expression analyzed;
+  private final @Nullable Expression analyzed;
 
   /**
    * Analyzes an expression.
@@ -162,7 +163,7 @@ final class ExpressionTranslator {
     return SQLConf.withExistingConf(conf, action::get);
   }
 
-  private static Expression analyze(String sql, Column[] columns) {
+  private static @Nullable Expression analyze(String sql, Column[] columns) {
     StructType row = new StructType();
     for (Column column : columns) {
       // Writers apply the collation of a column themselves.

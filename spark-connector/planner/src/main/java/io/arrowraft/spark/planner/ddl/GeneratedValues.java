@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The columns whose values the table produces for rows that omit them: identity columns, generated
@@ -49,14 +50,14 @@ public record GeneratedValues(String table, List<Slot> slots, int keyWidth)
   public record Slot(
       int position,
       String name,
-      Serializable placeholder,
+      @Nullable Serializable placeholder,
       boolean isDefault,
       int keyPart,
       boolean unique)
       implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    boolean isOmittedIn(Object value) {
+    boolean isOmittedIn(@Nullable Object value) {
       if (value == null) {
         return !isDefault;
       }

@@ -65,7 +65,7 @@ public final class PartitionClauses {
     try {
       return new Partitioning(kind, columns);
     } catch (SchemaException invalid) {
-      throw TikvException.of(TikvException.Code.INVALID_REQUEST, invalid.getMessage(), invalid);
+      throw TikvException.wrap(TikvException.Code.INVALID_REQUEST, invalid);
     }
   }
 

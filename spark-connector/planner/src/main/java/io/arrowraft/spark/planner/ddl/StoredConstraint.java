@@ -84,7 +84,7 @@ public record StoredConstraint(TableConstraint constraint, String definition)
                 key.rely()));
       }
     } catch (SchemaException invalid) {
-      throw TikvException.of(TikvException.Code.INVALID_REQUEST, invalid.getMessage(), invalid);
+      throw TikvException.wrap(TikvException.Code.INVALID_REQUEST, invalid);
     }
     return given instanceof StoredConstraint own ? Optional.of(own.constraint()) : Optional.empty();
   }

@@ -121,7 +121,7 @@ public final class TableProperties {
 
   private static Optional<String> mismatch(TableSchema table, CaseInsensitiveStringMap options) {
     return ofOptions(options).keySet().stream()
-        .filter(option -> !hasValue(table, option, options.get(option)))
+        .filter(option -> !hasValue(table, option, options.getOrDefault(option, "")))
         .findFirst();
   }
 
@@ -202,7 +202,7 @@ public final class TableProperties {
     try {
       PropertyNames.requireExactCase(name, INTERPRETED);
     } catch (SchemaException rejected) {
-      throw invalid(rejected.getMessage());
+      throw invalid(String.valueOf(rejected.getMessage()));
     }
     if (name.matches("(?i)primary.?keys?")) {
       throw invalid("Unknown table property '" + name + "'. Did you mean '" + PRIMARY_KEY + "'?");
@@ -214,7 +214,7 @@ public final class TableProperties {
       ChangeRetention.check(properties);
       ColumnarPolicy.check(properties.getOrDefault(ColumnarPolicy.PROPERTY, "auto"), columns);
     } catch (SchemaException rejected) {
-      throw invalid(rejected.getMessage());
+      throw invalid(String.valueOf(rejected.getMessage()));
     }
   }
 

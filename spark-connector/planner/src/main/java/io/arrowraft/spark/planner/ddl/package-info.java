@@ -25,4 +25,7 @@
  *
  * <p>Threading: stateless; runs on driver threads.
  */
+@NullMarked
 package io.arrowraft.spark.planner.ddl;
+
+import org.jspecify.annotations.NullMarked;

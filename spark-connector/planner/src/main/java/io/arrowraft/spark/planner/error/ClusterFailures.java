@@ -61,27 +61,27 @@ public final class ClusterFailures {
       return TikvException.of(
           Code.OVERLOADED,
           withRemedy(
-              stalled.getMessage(),
+              String.valueOf(stalled.getMessage()),
               "Reduce the load, add stores, or raise the catalog option 'stall.seconds'."),
           stalled);
     }
     if (failure instanceof ArrowraftException client) {
       // Messages of the placement driver client already include the remedy.
       boolean complete = client.getCause() instanceof PdException;
-      String message =
-          complete ? client.getMessage() : withRemedy(client.getMessage(), client.remedy());
+      String reason = String.valueOf(client.getMessage());
+      String message = complete ? reason : withRemedy(reason, client.remedy());
       return TikvException.of(codeOf(client), message, client);
     }
     if (failure instanceof PdException placement) {
-      return TikvException.of(codeOf(placement), placement.getMessage(), placement);
+      return TikvException.wrap(codeOf(placement), placement);
     }
     if (failure instanceof ReadFailedException read) {
       if (read.code() == ReadFailedException.Code.QUERY_CANCELLED) {
-        return TikvException.of(Code.QUERY_CANCELLED, read.getMessage(), read);
+        return TikvException.wrap(Code.QUERY_CANCELLED, read);
       }
       return read.evaluationError()
           .<RuntimeException>map(ArithmeticErrors::of)
-          .orElseGet(() -> TikvException.of(Code.READ_FAILED, read.getMessage(), read));
+          .orElseGet(() -> TikvException.wrap(Code.READ_FAILED, read));
     }
     return failure;
   }
@@ -152,7 +152,7 @@ public final class ClusterFailures {
             + table.tableName()
             + " already has a row with "
             + TableKeyFormatter.of(table, rejected.key().get().toByteArray())
-        : failure.getMessage();
+        : String.valueOf(failure.getMessage());
   }
 
   /** Returns the columns of the violated key, or of all unique keys if the failure names none. */

@@ -3,6 +3,7 @@ package io.arrowraft.spark.planner.error;
 import org.apache.spark.QueryContext;
 import org.apache.spark.SparkRuntimeException;
 import org.apache.spark.SparkThrowable;
+import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Map;
 
 /**
@@ -107,8 +108,13 @@ public sealed interface TikvException extends SparkThrowable {
     return of(code, message, null);
   }
 
+  /** Creates an exception with the message of its cause. */
+  static RuntimeException wrap(Code code, Throwable cause) {
+    return of(code, String.valueOf(cause.getMessage()), cause);
+  }
+
   /** Creates an exception with a cause. */
-  static RuntimeException of(Code code, String message, Throwable cause) {
+  static RuntimeException of(Code code, String message, @Nullable Throwable cause) {
     return switch (code) {
       case INVALID_OPTION, INVALID_TIMESTAMP, INVALID_REQUEST, KEY_EXISTS ->
           new InvalidArgument(code, message, cause);
@@ -139,7 +145,7 @@ public sealed interface TikvException extends SparkThrowable {
 
     private final Code code;
 
-    private InvalidArgument(Code code, String message, Throwable cause) {
+    private InvalidArgument(Code code, String message, @Nullable Throwable cause) {
       super(message, cause);
       this.code = code;
     }
@@ -154,7 +160,7 @@ public sealed interface TikvException extends SparkThrowable {
   final class Unsupported extends UnsupportedOperationException implements TikvException {
     private static final long serialVersionUID = 1L;
 
-    private Unsupported(String message, Throwable cause) {
+    private Unsupported(String message, @Nullable Throwable cause) {
       super(message, cause);
     }
 
@@ -177,7 +183,7 @@ public sealed interface TikvException extends SparkThrowable {
     private final Code code;
     private final String message;
 
-    private Failed(Code code, String message, Throwable cause) {
+    private Failed(Code code, String message, @Nullable Throwable cause) {
       super(GENERIC_CONDITION, new Map.Map1<>("message", message), cause, new QueryContext[0], "");
       this.code = code;
       this.message = message;

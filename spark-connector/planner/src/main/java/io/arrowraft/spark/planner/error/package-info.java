@@ -15,4 +15,7 @@
  *
  * <p>Threading: stateless.
  */
+@NullMarked
 package io.arrowraft.spark.planner.error;
+
+import org.jspecify.annotations.NullMarked;

@@ -189,7 +189,9 @@ public final class SplitAggregate {
       return by(merger, parts.sketch(nullUnless(filter, distinct.child()), merger.bits()));
     }
     AggregateFunction own = SELF_MERGING.get(function.getClass());
-    NotPushableException.unless(own != null, "stores do not support " + function.prettyName());
+    if (own == null) {
+      throw new NotPushableException("stores do not support " + function.prettyName());
+    }
     return over(function, parts.ofOwnType(own, nullUnless(filter, function.children().head())));
   }
 

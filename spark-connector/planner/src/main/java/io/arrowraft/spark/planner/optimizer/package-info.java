@@ -24,4 +24,7 @@
  *
  * <p>Threading: rules run on the thread that plans a query and keep no per-query state.
  */
+@NullMarked
 package io.arrowraft.spark.planner.optimizer;
+
+import org.jspecify.annotations.NullMarked;

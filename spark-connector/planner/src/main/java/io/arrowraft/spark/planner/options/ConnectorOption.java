@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.apache.spark.network.util.JavaUtils;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declares every option of the connector. Values are read and validated through these constants,
@@ -424,11 +425,11 @@ public enum ConnectorOption {
   private final String key;
   private final Group group;
   private final OptionType type;
-  private final String defaultValue;
+  private final @Nullable String defaultValue;
   private final String description;
 
   ConnectorOption(
-      String key, Group group, OptionType type, Object defaultValue, String description) {
+      String key, Group group, OptionType type, @Nullable Object defaultValue, String description) {
     this.key = key;
     this.group = group;
     this.type = type;
@@ -521,7 +522,7 @@ public enum ConnectorOption {
   }
 
   private RuntimeException invalid(
-      CaseInsensitiveStringMap options, String expected, Throwable cause) {
+      CaseInsensitiveStringMap options, String expected, @Nullable Throwable cause) {
     return TikvException.of(
         TikvException.Code.INVALID_OPTION,
         "Option '%s' must be %s, not '%s'.".formatted(key, expected, find(options).orElse("")),

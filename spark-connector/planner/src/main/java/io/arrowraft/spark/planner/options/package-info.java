@@ -13,4 +13,7 @@
  *
  * <p>Threading: all classes are immutable.
  */
+@NullMarked
 package io.arrowraft.spark.planner.options;
+
+import org.jspecify.annotations.NullMarked;

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -144,7 +145,7 @@ public final class ScanPlan {
     if (isReference(expression)) {
       ScanColumn column = column(expression);
       return Expression.column(
-          scanned.get(column),
+          Objects.requireNonNull(scanned.get(column)),
           expression.type() instanceof TextType ? column.type() : expression.type());
     }
     if (expression instanceof Expression.Call call) {

@@ -50,7 +50,7 @@ public final class VariantColumns {
             VariantPath.parse(before + VariantPath.parse(path).toString().substring(1));
         return with(parent, new VariantValue(whole, ZoneOffset.UTC), DataType.VARIANT);
       } catch (VariantException invalid) {
-        throw new NotPushableException(invalid.getMessage());
+        throw new NotPushableException(String.valueOf(invalid.getMessage()));
       }
     }
     throw new NotPushableException("the variant is not a stored value");

@@ -30,4 +30,7 @@
  *
  * <p>Threading: immutable values and pure functions.
  */
+@NullMarked
 package io.arrowraft.spark.planner.pushdown;
+
+import org.jspecify.annotations.NullMarked;

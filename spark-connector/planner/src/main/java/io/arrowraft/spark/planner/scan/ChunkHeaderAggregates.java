@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partial counts, minima and maxima of an unfiltered table, which the stores compute from the
@@ -33,7 +34,7 @@ final class ChunkHeaderAggregates {
   private final TikvBatch batch;
 
   /** The cached partial results, or null until first requested. */
-  private Optional<List<InternalRow>> rows;
+  private @Nullable Optional<List<InternalRow>> rows;
 
   ChunkHeaderAggregates(TikvBatch batch) {
     this.batch = batch;

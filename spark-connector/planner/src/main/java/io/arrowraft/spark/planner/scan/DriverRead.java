@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.read.InputPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,7 +67,7 @@ final class DriverRead {
     }
   }
 
-  private static <T> Optional<T> abandoned(TikvBatch scan, String reason) {
+  private static <T> Optional<T> abandoned(TikvBatch scan, @Nullable String reason) {
     LOG.info(
         "Abandoned an optional read on the driver: table={}, reason={}",
         scan.spec().schema().tableName(),

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.types.DataType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A scan column whose values filter other scans of the same query. The driver reads it just before
@@ -32,7 +33,7 @@ public final class JoinKeySource {
   private final int index;
 
   /** The cached join keys, or null until they are read. */
-  private Optional<List<Object>> values;
+  private @Nullable Optional<List<Object>> values;
 
   JoinKeySource(RuntimeFilteredBatch scan, int position) {
     ScanSpec spec = scan.unfiltered().spec();

@@ -17,6 +17,7 @@ import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks of a scan together with its runtime filters. Any runtime filter can be dropped, for
@@ -28,10 +29,10 @@ final class RuntimeFilteredBatch implements Batch {
   private final List<JoinFilter> filters;
 
   /** The batch with its join filters applied, or null until tasks are planned. */
-  private volatile TikvBatch filtered;
+  private volatile @Nullable TikvBatch filtered;
 
   /** The tasks of an aligned scan with its join filters applied, or null until the scan starts. */
-  private volatile List<InputPartition> filteredTasks;
+  private volatile @Nullable List<InputPartition> filteredTasks;
 
   RuntimeFilteredBatch(TikvBatch unfiltered, List<JoinFilter> filters) {
     this.unfiltered = unfiltered;

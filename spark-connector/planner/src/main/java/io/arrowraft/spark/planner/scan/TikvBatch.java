@@ -33,6 +33,7 @@ import org.apache.spark.sql.connector.expressions.SortOrder;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Plans the tasks of a scan: one per region, except that adjacent small regions share a task. */
 final class TikvBatch implements Batch {
@@ -45,7 +46,7 @@ final class TikvBatch implements Batch {
   private final SnapshotRead read;
   private final ScanEstimates estimates;
   private final AccessPath path;
-  private RegionPlan plan;
+  private @Nullable RegionPlan plan;
 
   TikvBatch(ClusterReader cluster, ScanSpec spec, QueryTimestamp timestamp) {
     this(new RegionLookups(cluster), spec, timestamp);

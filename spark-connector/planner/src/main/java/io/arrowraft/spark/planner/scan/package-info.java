@@ -27,4 +27,7 @@
  *
  * <p>Threading: a builder is confined to the thread that plans its query; scans are thread-safe.
  */
+@NullMarked
 package io.arrowraft.spark.planner.scan;
+
+import org.jspecify.annotations.NullMarked;

@@ -15,4 +15,7 @@
  *
  * <p>Threading: all classes are immutable.
  */
+@NullMarked
 package io.arrowraft.spark.planner.statistics;
+
+import org.jspecify.annotations.NullMarked;

@@ -11,4 +11,7 @@
  *
  * <p>Threading: tables are immutable.
  */
+@NullMarked
 package io.arrowraft.spark.planner.table;
+
+import org.jspecify.annotations.NullMarked;

@@ -25,6 +25,7 @@ import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.types.VariantType;
 import org.apache.spark.unsafe.types.VariantVal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the client's canonical values to Spark's internal values, reversing {@link SparkValues}.
@@ -33,7 +34,7 @@ public final class CatalystValues {
   private CatalystValues() {}
 
   /** Returns a literal for a canonical value or null. */
-  public static Literal literal(Object canonical, DataType type) {
+  public static Literal literal(@Nullable Object canonical, DataType type) {
     return new Literal(converter(type).apply(canonical), type);
   }
 

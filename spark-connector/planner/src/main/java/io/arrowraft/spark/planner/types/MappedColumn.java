@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts single values of a column between their stored form and the form that Spark sees. Both
@@ -21,7 +22,11 @@ import java.util.Set;
  * @param fractionDigits the digits of a second that the declared type has, from 0 to 6
  */
 public record MappedColumn(
-    String name, TypeConversion conversion, boolean hidesZeroDates, int fractionDigits, ZoneId zone)
+    String name,
+    @Nullable TypeConversion conversion,
+    boolean hidesZeroDates,
+    int fractionDigits,
+    ZoneId zone)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -44,7 +49,7 @@ public record MappedColumn(
   }
 
   /** Returns what Spark sees for a stored value or null. */
-  public Object toSpark(Object stored) {
+  public @Nullable Object toSpark(@Nullable Object stored) {
     return stored == null || (hidesZeroDates && ZERO_DATES.contains(stored))
         ? null
         : toWritten(stored);
@@ -61,7 +66,7 @@ public record MappedColumn(
    *
    * @throws IllegalArgumentException if the column has no such value
    */
-  public Object toStored(Object value) {
+  public @Nullable Object toStored(@Nullable Object value) {
     if (value == null) {
       return null;
     }

@@ -33,6 +33,7 @@ import org.apache.spark.sql.types.VariantType;
 import org.apache.spark.sql.types.YearMonthIntervalType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.unsafe.types.VariantVal;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the values of Spark's internal rows to the Java types that the client accepts. */
 public final class SparkValues {
@@ -51,7 +52,8 @@ public final class SparkValues {
   }
 
   /** Extracts a value of a row, struct or array that is, or is part of, the column {@code name}. */
-  public static Object value(SpecializedGetters row, int column, DataType type, String name) {
+  public static @Nullable Object value(
+      SpecializedGetters row, int column, DataType type, String name) {
     if (row.isNullAt(column)) {
       return null;
     }

@@ -13,6 +13,7 @@ import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table as Spark sees it. A column that was declared in MySQL's dialect has the type and the
@@ -152,7 +153,7 @@ public record TableMapping(TableSchema table, NativeTypes nativeTypes, String ti
    *
    * @param stored the column's default or placeholder; null if it has none
    */
-  public Literal omittedValue(Column column, Object stored) {
+  public Literal omittedValue(Column column, @Nullable Object stored) {
     Object written =
         stored == null || isOmittedAsNull(column)
             ? null

@@ -6,4 +6,7 @@
  *
  * <p>Threading: stateless.
  */
+@NullMarked
 package io.arrowraft.spark.planner.types;
+
+import org.jspecify.annotations.NullMarked;

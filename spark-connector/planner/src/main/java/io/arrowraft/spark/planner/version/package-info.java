@@ -10,4 +10,7 @@
  *
  * <p>Threading: no class has mutable state.
  */
+@NullMarked
 package io.arrowraft.spark.planner.version;
+
+import org.jspecify.annotations.NullMarked;

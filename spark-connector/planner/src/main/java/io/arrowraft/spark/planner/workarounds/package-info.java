@@ -13,4 +13,7 @@
  *
  * <p>Threading: rules run on the thread that plans a query and keep no per-query state.
  */
+@NullMarked
 package io.arrowraft.spark.planner.workarounds;
+
+import org.jspecify.annotations.NullMarked;

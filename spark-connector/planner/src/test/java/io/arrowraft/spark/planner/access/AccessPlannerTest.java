@@ -7,6 +7,7 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.options.IndexChoice;
 import io.arrowraft.spark.planner.pushdown.NestedColumns;
 import io.arrowraft.spark.planner.pushdown.ScanPlan;
@@ -16,6 +17,7 @@ import io.arrowraft.table.DataType;
 import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -51,7 +53,7 @@ class AccessPlannerTest {
             schema,
             conditions,
             PlanRequest.of(plan),
-            new ScanEstimates(new RegionLookups(null), schema, conditions))
+            new ScanEstimates(new RegionLookups(unusedCluster()), schema, conditions))
         .choose(new IndexChoice(choice));
   }
 
@@ -61,7 +63,7 @@ class AccessPlannerTest {
       AccessPath path = choose(PEOPLE, isFive(column), "auto");
       assertThat(path.index().isPresent()).isEqualTo(column == 1);
       assertThat(
-              new ScanEstimates(new RegionLookups(null), PEOPLE, isFive(column))
+              new ScanEstimates(new RegionLookups(unusedCluster()), PEOPLE, isFive(column))
                   .filtered(path, 1)
                   .size()
                   .rows())
@@ -86,5 +88,15 @@ class AccessPlannerTest {
       assertThatThrownBy(() -> choose(changing, isFive(1), "by_seat"))
           .hasMessageContaining("no index 'by_seat' that is readable");
     }
+  }
+
+  private static ClusterReader unusedCluster() {
+    return (ClusterReader)
+        Proxy.newProxyInstance(
+            ClusterReader.class.getClassLoader(),
+            new Class<?>[] {ClusterReader.class},
+            (proxy, method, arguments) -> {
+              throw new AssertionError("Unexpected request: " + method.getName());
+            });
   }
 }

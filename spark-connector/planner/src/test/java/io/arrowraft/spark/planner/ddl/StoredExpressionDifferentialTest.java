@@ -68,6 +68,7 @@ import org.apache.spark.sql.catalyst.util.ResolveDefaultColumns;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import scala.Option;
 
@@ -219,7 +220,8 @@ class StoredExpressionDifferentialTest {
             .toList();
     List<String> expressions = new ArrayList<>();
     for (char symbol : "BINSDT".toCharArray()) {
-      GRAMMAR.get(symbol).forEach(template -> expressions.add(expanded(template, 0)));
+      Objects.requireNonNull(GRAMMAR.get(symbol))
+          .forEach(template -> expressions.add(expanded(template, 0)));
     }
     for (int i = 0; i < COUNT; i++) {
       expressions.add(expanded("#" + "BNNNSDT".charAt(random.nextInt(7)), 3));
@@ -324,7 +326,7 @@ class StoredExpressionDifferentialTest {
     }
   }
 
-  private static Object sparkResult(Expression spark, Object[] row) {
+  private static @Nullable Object sparkResult(Expression spark, Object[] row) {
     Object[] input = new Object[row.length];
     Arrays.setAll(
         input, i -> CatalystValues.converter(SPARK_ROW.fields()[i].dataType()).apply(row[i]));
@@ -395,13 +397,13 @@ class StoredExpressionDifferentialTest {
               return Matcher.quoteReplacement(
                   "("
                       + (leaf
-                          ? pick(LEAVES.get(symbol))
-                          : expanded(pick(GRAMMAR.get(symbol)), depth - 1))
+                          ? pick(Objects.requireNonNull(LEAVES.get(symbol)))
+                          : expanded(pick(Objects.requireNonNull(GRAMMAR.get(symbol))), depth - 1))
                       + ")");
             });
   }
 
-  private Object value(DataType type) {
+  private @Nullable Object value(DataType type) {
     if (random.nextInt(8) == 0) {
       return null;
     }

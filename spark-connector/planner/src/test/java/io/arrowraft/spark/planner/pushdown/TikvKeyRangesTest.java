@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -180,7 +181,7 @@ class TikvKeyRangesTest {
     assertThat(TikvKeyRanges.entries(added, index, List.of()).points()).isFalse();
   }
 
-  private static Expression unsigned(ScalarFunction function, String... literals) {
+  private static Expression unsigned(ScalarFunction function, @Nullable String... literals) {
     List<Expression> arguments = new ArrayList<>(List.of(Expression.column(0, UNSIGNED)));
     for (String literal : literals) {
       BigDecimal value = literal == null ? null : new BigDecimal(literal);

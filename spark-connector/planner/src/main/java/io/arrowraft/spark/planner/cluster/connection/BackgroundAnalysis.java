@@ -14,6 +14,7 @@ import io.arrowraft.table.TableSchema;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -92,7 +93,7 @@ final class BackgroundAnalysis {
   }
 
   private synchronized Request take(long tableId) {
-    return queued.remove(tableId);
+    return Objects.requireNonNull(queued.remove(tableId));
   }
 
   private void run(Request request) {

@@ -8,6 +8,7 @@ import org.apache.spark.SparkContext$;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.execution.SQLExecution;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the Spark application and its current query to the stores. */
 public final class SparkCallers {
@@ -18,7 +19,7 @@ public final class SparkCallers {
   private SparkCallers() {}
 
   /** Makes the jobs that this thread submits part of a query, or ends that if the tag is null. */
-  public static void setQuery(SparkContext context, QueryTag query) {
+  public static void setQuery(SparkContext context, @Nullable QueryTag query) {
     context.setLocalProperty(QUERY_ID, query == null ? null : Long.toString(query.id()));
     context.setLocalProperty(CALLER, query == null ? null : query.caller());
   }
@@ -52,7 +53,7 @@ public final class SparkCallers {
     return new QueryTag(hash.getMostSignificantBits(), caller(spark, ", execution " + execution));
   }
 
-  private static String property(String name) {
+  private static @Nullable String property(String name) {
     TaskContext task = TaskContext.get();
     if (task != null) {
       return task.getLocalProperty(name);

@@ -15,4 +15,7 @@
  *
  * <p>Threading: all threads of a JVM share one client per cluster.
  */
+@NullMarked
 package io.arrowraft.spark.planner.cluster.connection;
+
+import org.jspecify.annotations.NullMarked;

@@ -6,4 +6,7 @@
  *
  * <p>Threading: a collection blocks the calling thread, and an interrupt cancels it.
  */
+@NullMarked
 package io.arrowraft.spark.planner.statistics.analyze;
+
+import org.jspecify.annotations.NullMarked;
