@@ -1,6 +1,6 @@
 package io.arrowraft.spark.cluster;
 
-import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.options.HoldTimes;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -30,8 +30,8 @@ final class IdlePlans {
   /** Registers service safe points. */
   @FunctionalInterface
   interface SafePointRegistrar {
-    CompletableFuture<ClusterReader.Hold> registration(
-        ClusterReader cluster, long timestamp, HoldTimes times);
+    CompletableFuture<ReadableCluster.Hold> registration(
+        ReadableCluster cluster, long timestamp, HoldTimes times);
   }
 
   /**
@@ -39,7 +39,7 @@ final class IdlePlans {
    *
    * @param plans weakly referenced plans; an entry disappears when the JVM garbage collects it
    */
-  record Plans(ClusterReader cluster, long timestamp, HoldTimes times, Set<?> plans) {}
+  record Plans(ReadableCluster cluster, long timestamp, HoldTimes times, Set<?> plans) {}
 
   private record Idle(Plans plans, long sinceNanos) {
     boolean isExpired(long nowNanos) {
@@ -50,14 +50,14 @@ final class IdlePlans {
   private static final class Cluster {
     private final TreeMap<Long, Idle> byTimestamp = new TreeMap<>();
     private long safePointTimestamp;
-    private CompletableFuture<ClusterReader.Hold> registration;
+    private CompletableFuture<ReadableCluster.Hold> registration;
 
     /**
      * Adopts a new service safe point and releases the previous one once the registration
      * completes.
      */
-    void replaceSafePoint(long timestamp, CompletableFuture<ClusterReader.Hold> taken) {
-      CompletableFuture<ClusterReader.Hold> before = registration;
+    void replaceSafePoint(long timestamp, CompletableFuture<ReadableCluster.Hold> taken) {
+      CompletableFuture<ReadableCluster.Hold> before = registration;
       safePointTimestamp = timestamp;
       registration = taken;
       if (before != null) {
@@ -70,8 +70,8 @@ final class IdlePlans {
     this.registrar = registrar;
   }
 
-  private static void release(CompletableFuture<ClusterReader.Hold> registration) {
-    registration.thenAccept(ClusterReader.Hold::close);
+  private static void release(CompletableFuture<ReadableCluster.Hold> registration) {
+    registration.thenAccept(ReadableCluster.Hold::close);
   }
 
   /**
@@ -79,7 +79,7 @@ final class IdlePlans {
    *
    * @param registration the query's service safe point; this object takes ownership of it
    */
-  void add(Plans plans, CompletableFuture<ClusterReader.Hold> registration, long nowNanos) {
+  void add(Plans plans, CompletableFuture<ReadableCluster.Hold> registration, long nowNanos) {
     if (plans.times().idle().isZero() || plans.plans().isEmpty()) {
       release(registration);
       return;

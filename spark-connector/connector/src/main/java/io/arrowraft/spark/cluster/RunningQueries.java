@@ -3,7 +3,7 @@ package io.arrowraft.spark.cluster;
 import io.arrowraft.runtime.Durations;
 import io.arrowraft.runtime.threads.Blocking;
 import io.arrowraft.runtime.threads.SystemTime;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.cluster.connection.SharedClients;
 import io.arrowraft.spark.planner.error.ClusterFailures;
@@ -83,9 +83,9 @@ public final class RunningQueries extends SparkListener {
    * @param plans weakly referenced plans that read at this timestamp
    */
   private record Held(
-      ClusterReader cluster,
+      ReadableCluster cluster,
       HoldTimes times,
-      CompletableFuture<ClusterReader.Hold> registration,
+      CompletableFuture<ReadableCluster.Hold> registration,
       Set<User> users,
       Set<SnapshotRead> plans) {}
 
@@ -177,7 +177,7 @@ public final class RunningQueries extends SparkListener {
         .map(id -> new Query(Long.parseLong(id)));
   }
 
-  private synchronized CompletableFuture<ClusterReader.Hold> hold(SnapshotRead read, User user) {
+  private synchronized CompletableFuture<ReadableCluster.Hold> hold(SnapshotRead read, User user) {
     Versions versions = new Versions(read.cluster().address(), read.timestamp());
     Held known = held.get(versions);
     if (known != null && !known.registration().isCompletedExceptionally()) {
@@ -197,8 +197,8 @@ public final class RunningQueries extends SparkListener {
     return created.registration();
   }
 
-  private CompletableFuture<ClusterReader.Hold> registration(
-      ClusterReader cluster, long timestamp, HoldTimes times) {
+  private CompletableFuture<ReadableCluster.Hold> registration(
+      ReadableCluster cluster, long timestamp, HoldTimes times) {
     String service =
         "spark-"
             + context.applicationId()

@@ -4,7 +4,7 @@ import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.kv.region.KeySpace;
 import io.arrowraft.spark.cluster.history.ClusterHistory;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.write.transaction.CommitMarker;
 import io.arrowraft.spark.write.transaction.RowTransaction;
 import io.arrowraft.table.TableName;
@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * The cluster operations of a Spark driver. It adds the catalog, write transactions, key-value
  * pairs and the change history to the planner's read access. Calls block, with a timeout.
  */
-public interface TikvCluster extends ClusterReader {
+public interface TikvCluster extends ReadableCluster {
 
   List<String> namespaces();
 

@@ -6,7 +6,7 @@
  *
  * <ol>
  *   <li>{@code TikvCluster} adds the catalog, writes and history to the planner's {@code
- *       ClusterReader}. {@code ConnectedCluster} implements it with a client; tests use a fake.
+ *       ReadableCluster}. {@code ConnectedCluster} implements it with a client; tests use a fake.
  *   <li>{@code SparkScanHost} runs the planner's scans in Spark. {@code RunningQueries} and {@code
  *       IdlePlans} protect their timestamps from garbage collection.
  *   <li>{@code ClusterCatalog} runs DDL operations, and starts imports ({@code StagedRows}, {@code

@@ -3,7 +3,7 @@ package io.arrowraft.spark.planner.access;
 import io.arrowraft.coprocessor.read.RegionSlice;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.cluster.RowSizes;
 import io.arrowraft.spark.planner.statistics.RangeSize;
 import io.arrowraft.table.TableSchema;
@@ -21,17 +21,17 @@ import java.util.function.Supplier;
 public final class RegionLookups {
   private record Lookup(List<KeyRange> ranges, ReplicaRouting.Replica replica) {}
 
-  private final ClusterReader cluster;
+  private final ReadableCluster cluster;
   private final Map<Lookup, List<RegionSlice>> regions = new HashMap<>();
   private final Map<Lookup, Supplier<List<RegionSlice>>> started = new HashMap<>();
   private final Map<Long, Optional<RangeSize>> analyzedSizes = new HashMap<>();
   private final Map<List<KeyRange>, RangeSize> sizes = new HashMap<>();
 
-  public RegionLookups(ClusterReader cluster) {
+  public RegionLookups(ReadableCluster cluster) {
     this.cluster = cluster;
   }
 
-  public ClusterReader cluster() {
+  public ReadableCluster cluster() {
     return cluster;
   }
 

@@ -2,7 +2,7 @@ package io.arrowraft.spark.planner.access;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.pushdown.KeySelection;
 import io.arrowraft.spark.planner.pushdown.TikvKeyRanges;
 import io.arrowraft.spark.planner.pushdown.ValueRanges;
@@ -39,7 +39,7 @@ public final class ScanEstimates {
   private static final double UNSEEN_MAX = 0.2;
 
   private final RegionLookups lookups;
-  private final ClusterReader cluster;
+  private final ReadableCluster cluster;
   private final TableSchema schema;
   private final KeySelection keys;
   private @Nullable RangeSize scanned;

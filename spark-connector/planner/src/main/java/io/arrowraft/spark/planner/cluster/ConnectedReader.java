@@ -28,10 +28,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A {@link ClusterReader} that uses this JVM's shared client of the cluster. Instances are cheap
+ * A {@link ReadableCluster} that uses this JVM's shared client of the cluster. Instances are cheap
  * and need no closing. Thread-safe.
  */
-public class ConnectedReader implements ClusterReader {
+public class ConnectedReader implements ReadableCluster {
   private final ClusterLocation location;
   private final ScanHost host;
   private final boolean stale;
@@ -210,8 +210,8 @@ public class ConnectedReader implements ClusterReader {
   }
 
   @Override
-  public boolean isSameAs(ClusterReader other) {
-    return ClusterReader.super.isSameAs(other)
+  public boolean isSameAs(ReadableCluster other) {
+    return ReadableCluster.super.isSameAs(other)
         || (other instanceof ConnectedReader connected && id() == connected.id());
   }
 

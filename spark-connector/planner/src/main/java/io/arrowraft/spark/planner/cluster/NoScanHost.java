@@ -1,6 +1,6 @@
 package io.arrowraft.spark.planner.cluster;
 
-/** The host of a {@link ClusterReader} that provides only metadata and estimates. */
+/** The host of a {@link ReadableCluster} that provides only metadata and estimates. */
 final class NoScanHost implements ScanHost {
   @Override
   public int parallelism() {

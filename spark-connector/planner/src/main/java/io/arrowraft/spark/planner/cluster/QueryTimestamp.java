@@ -26,7 +26,7 @@ public final class QueryTimestamp {
    */
   private static final long POLL_MILLIS = 10;
 
-  private final ClusterReader cluster;
+  private final ReadableCluster cluster;
   private final boolean userSpecified;
   private OptionalLong value;
   private boolean written;
@@ -37,13 +37,13 @@ public final class QueryTimestamp {
    */
   private @Nullable QueryTimestamp shared;
 
-  private QueryTimestamp(ClusterReader cluster, boolean userSpecified, OptionalLong value) {
+  private QueryTimestamp(ReadableCluster cluster, boolean userSpecified, OptionalLong value) {
     this.cluster = cluster;
     this.userSpecified = userSpecified;
     this.value = value;
   }
 
-  public static QueryTimestamp fresh(ClusterReader cluster) {
+  public static QueryTimestamp fresh(ReadableCluster cluster) {
     return new QueryTimestamp(cluster, false, OptionalLong.empty());
   }
 
@@ -55,17 +55,17 @@ public final class QueryTimestamp {
    * @throws RuntimeException {@link TikvException.Code#INVALID_TIMESTAMP} if the wait would exceed
    *     {@link #AHEAD_MAX}
    */
-  public static QueryTimestamp fixed(ClusterReader cluster, long timestamp) {
+  public static QueryTimestamp fixed(ReadableCluster cluster, long timestamp) {
     awaitPast(cluster, timestamp);
     return past(cluster, timestamp);
   }
 
   /** Like {@link #fixed}, for a timestamp that the cluster's clock is known to have passed. */
-  public static QueryTimestamp past(ClusterReader cluster, long timestamp) {
+  public static QueryTimestamp past(ReadableCluster cluster, long timestamp) {
     return new QueryTimestamp(cluster, true, OptionalLong.of(timestamp));
   }
 
-  private static void awaitPast(ClusterReader cluster, long timestamp) {
+  private static void awaitPast(ReadableCluster cluster, long timestamp) {
     for (long now = cluster.timestamp();
         Timestamps.isAfter(timestamp, now);
         now = cluster.timestamp()) {
@@ -88,7 +88,7 @@ public final class QueryTimestamp {
     }
   }
 
-  public ClusterReader cluster() {
+  public ReadableCluster cluster() {
     return cluster;
   }
 

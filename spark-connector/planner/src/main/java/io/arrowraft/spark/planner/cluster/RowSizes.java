@@ -23,7 +23,8 @@ public final class RowSizes {
    *
    * @param regions regions with ranges of the table's rows, in key order
    */
-  public static RangeSize of(ClusterReader cluster, TableSchema schema, List<RegionSlice> regions) {
+  public static RangeSize of(
+      ReadableCluster cluster, TableSchema schema, List<RegionSlice> regions) {
     RangeSize size = cluster.statistics().size(regions);
     List<KeyRange> parts = rowsAndIndexes(schema);
     if (size.counted() || parts.size() == 1) {

@@ -7,18 +7,18 @@ import io.arrowraft.spark.planner.options.HoldTimes;
  * collection. Compared by identity. Thread-safe.
  */
 public final class SnapshotRead {
-  private final ClusterReader cluster;
+  private final ReadableCluster cluster;
   private final QueryTimestamp timestamp;
   private final HoldTimes times;
   private volatile Runnable scheduleListener = () -> {};
 
-  public SnapshotRead(ClusterReader cluster, QueryTimestamp timestamp, HoldTimes times) {
+  public SnapshotRead(ReadableCluster cluster, QueryTimestamp timestamp, HoldTimes times) {
     this.cluster = cluster;
     this.timestamp = timestamp;
     this.times = times;
   }
 
-  public ClusterReader cluster() {
+  public ReadableCluster cluster() {
     return cluster;
   }
 

@@ -4,7 +4,7 @@
  * <p>Reading order:
  *
  * <ol>
- *   <li>{@code ClusterReader} lists the operations that planning and scans need. {@code
+ *   <li>{@code ReadableCluster} lists the operations that planning and scans need. {@code
  *       ConnectedReader} implements it with a shared client, and gives tasks a {@code
  *       StoreBatchSource}.
  *   <li>{@code ScanHost} is the process that runs the scans: a Spark application or the SQL server.

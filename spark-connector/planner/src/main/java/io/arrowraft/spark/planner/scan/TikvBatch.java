@@ -10,8 +10,8 @@ import io.arrowraft.spark.planner.access.AccessPlanner;
 import io.arrowraft.spark.planner.access.FilteredRows;
 import io.arrowraft.spark.planner.access.RegionLookups;
 import io.arrowraft.spark.planner.access.ScanEstimates;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.cluster.SnapshotRead;
 import io.arrowraft.spark.planner.cluster.UncommittedRows;
 import io.arrowraft.spark.planner.columnar.BatchSource;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** Plans the tasks of a scan: one per region, except that adjacent small regions share a task. */
 final class TikvBatch implements Batch {
   private final RegionLookups lookups;
-  private final ClusterReader cluster;
+  private final ReadableCluster cluster;
   private final ScanSpec spec;
   private final QueryTimestamp timestamp;
   private final PlanRequest request;
@@ -48,7 +48,7 @@ final class TikvBatch implements Batch {
   private final AccessPath path;
   private @Nullable RegionPlan plan;
 
-  TikvBatch(ClusterReader cluster, ScanSpec spec, QueryTimestamp timestamp) {
+  TikvBatch(ReadableCluster cluster, ScanSpec spec, QueryTimestamp timestamp) {
     this(new RegionLookups(cluster), spec, timestamp);
   }
 

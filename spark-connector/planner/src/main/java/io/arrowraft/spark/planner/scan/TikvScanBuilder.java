@@ -1,8 +1,8 @@
 package io.arrowraft.spark.planner.scan;
 
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.spark.planner.pushdown.HiddenColumn;
 import io.arrowraft.spark.planner.pushdown.NativeColumn;
@@ -51,7 +51,7 @@ public final class TikvScanBuilder
         SupportsPushDownOffset,
         SupportsPushDownTableSample {
 
-  private final ClusterReader cluster;
+  private final ReadableCluster cluster;
   private final QueryTimestamp timestamp;
   private final TikvExpressions expressions;
 
@@ -62,7 +62,7 @@ public final class TikvScanBuilder
   private boolean acceptsAggregations = true;
 
   public TikvScanBuilder(
-      ClusterReader cluster,
+      ReadableCluster cluster,
       TableSchema schema,
       TikvReadOptions options,
       QueryTimestamp timestamp) {

@@ -1,8 +1,8 @@
 package io.arrowraft.spark.planner.table;
 
 import io.arrowraft.keys.Timestamps;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.ddl.ColumnDefaults;
 import io.arrowraft.spark.planner.ddl.PartitionClauses;
 import io.arrowraft.spark.planner.ddl.StoredConstraint;
@@ -36,7 +36,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * server uses it directly, and the connector extends it with writes.
  */
 public class ReadableTable implements ClusterTable, SupportsMetadataColumns {
-  private final ClusterReader cluster;
+  private final ReadableCluster cluster;
   private final TableSchema schema;
   private final CaseInsensitiveStringMap catalogOptions;
   private final NativeTypes nativeTypes;
@@ -49,7 +49,7 @@ public class ReadableTable implements ClusterTable, SupportsMetadataColumns {
    *     in the future, and {@code schema} must be valid at it
    */
   public ReadableTable(
-      ClusterReader cluster,
+      ReadableCluster cluster,
       TableSchema schema,
       CaseInsensitiveStringMap catalogOptions,
       OptionalLong timeTravel) {
@@ -61,7 +61,7 @@ public class ReadableTable implements ClusterTable, SupportsMetadataColumns {
   }
 
   @Override
-  public ClusterReader cluster() {
+  public ReadableCluster cluster() {
     return cluster;
   }
 

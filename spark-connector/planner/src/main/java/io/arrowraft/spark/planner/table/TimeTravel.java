@@ -1,7 +1,7 @@
 package io.arrowraft.spark.planner.table;
 
-import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.spark.planner.scan.StampedOptions;
@@ -18,7 +18,7 @@ public final class TimeTravel {
    * option. If neither is given, the query's own timestamp is used.
    */
   public static QueryTimestamp timestamp(
-      ClusterReader cluster,
+      ReadableCluster cluster,
       OptionalLong timeTravel,
       TikvReadOptions options,
       CaseInsensitiveStringMap relationOptions) {

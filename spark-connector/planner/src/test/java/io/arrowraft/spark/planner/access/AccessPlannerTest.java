@@ -7,7 +7,7 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.options.IndexChoice;
 import io.arrowraft.spark.planner.pushdown.NestedColumns;
 import io.arrowraft.spark.planner.pushdown.ScanPlan;
@@ -90,11 +90,11 @@ class AccessPlannerTest {
     }
   }
 
-  private static ClusterReader unusedCluster() {
-    return (ClusterReader)
+  private static ReadableCluster unusedCluster() {
+    return (ReadableCluster)
         Proxy.newProxyInstance(
-            ClusterReader.class.getClassLoader(),
-            new Class<?>[] {ClusterReader.class},
+            ReadableCluster.class.getClassLoader(),
+            new Class<?>[] {ReadableCluster.class},
             (proxy, method, arguments) -> {
               throw new AssertionError("Unexpected request: " + method.getName());
             });

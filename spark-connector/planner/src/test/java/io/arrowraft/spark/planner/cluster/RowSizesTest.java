@@ -58,8 +58,8 @@ class RowSizesTest {
     List<RegionSlice> ofRows = List.of(regions[regions.length - 1]);
     ClusterStatistics statistics =
         stub(ClusterStatistics.class, Map.of("size", RangeSize.reported(ofRows)));
-    ClusterReader cluster =
-        stub(ClusterReader.class, Map.of("statistics", statistics, "regions", List.of(regions)));
+    ReadableCluster cluster =
+        stub(ReadableCluster.class, Map.of("statistics", statistics, "regions", List.of(regions)));
     return RowSizes.of(cluster, PEOPLE, ofRows);
   }
 

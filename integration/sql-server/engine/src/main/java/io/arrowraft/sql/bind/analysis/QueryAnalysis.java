@@ -6,9 +6,9 @@ import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.planner.catalyst.Trees;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.QueryTimestamp;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.table.TimeTravel;
 import io.arrowraft.sql.bind.parameter.Parameters;
 import io.arrowraft.sql.bind.parameter.StatementTemplate;
@@ -157,7 +157,7 @@ public final class QueryAnalysis {
           "TIMESTAMP AS OF requires a constant time after 1970-01-01, but got %s.",
           travel.timestamp().get().sql());
     }
-    ClusterReader cluster = ConnectedReader.at(context.engine().location());
+    ReadableCluster cluster = ConnectedReader.at(context.engine().location());
     return relation(relation, OptionalLong.of(cluster.timestampAt(known / 1_000)));
   }
 

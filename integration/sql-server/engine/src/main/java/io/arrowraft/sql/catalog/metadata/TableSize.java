@@ -1,8 +1,8 @@
 package io.arrowraft.sql.catalog.metadata;
 
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.ConnectedReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.cluster.RowSizes;
 import io.arrowraft.spark.planner.statistics.RangeSize;
 import io.arrowraft.sql.session.StatementContext;
@@ -44,7 +44,7 @@ final class TableSize {
 
   private RangeSize size() {
     if (size == null) {
-      ClusterReader cluster = ConnectedReader.at(context.engine().location());
+      ReadableCluster cluster = ConnectedReader.at(context.engine().location());
       List<KeyRange> ranges = List.of(TableKeys.tableRange(table.tableId()));
       RangeSize counted = cluster.statistics().count(ranges, COUNTED_MAX);
       size = counted.counted() ? counted : RowSizes.of(cluster, table, cluster.regions(ranges));

@@ -6,14 +6,13 @@
  * <ol>
  *   <li>{@code QueryRouter} is the entry point. {@code RouteSelector} chooses the route, within the
  *       restrictions of {@code PlanSources}. {@code MemoryFallback} corrects a wrong choice.
- *   <li>{@code PlanBinder} puts the values and the connector's tables into a cached plan.
  *   <li>{@code CoprocessorRoute} pushes operators down ({@code PushedPlan}), and reads the scans as
  *       rows ({@code ScanRows}) or as Arrow batches ({@code ScanBatches}). {@code PipelineRows}
  *       reads its vectorized joins, aggregations and sorts. {@code TransactionWrites} gives the
  *       scans the uncommitted rows.
- *   <li>{@code SparkRoute} hands a plan to the application in {@link
- *       io.arrowraft.sql.execute.route.spark}.
- *   <li>{@code AnalyticsQueue} and {@code AnalyticalRun} admit and cancel the work of both routes.
+ *   <li>{@link io.arrowraft.sql.execute.route.spark} has the Spark route.
+ *   <li>{@link io.arrowraft.sql.execute.route.analytical} binds, admits and cancels the work of
+ *       both routes.
  * </ol>
  *
  * <p>Invariants:

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.arrowraft.client.data.Row;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
 import io.arrowraft.spark.planner.cluster.ConnectedReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.cluster.RowSizes;
 import io.arrowraft.spark.planner.cluster.connection.SharedClients;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
@@ -39,7 +39,7 @@ class StatisticsIT {
       "SELECT d4.kind, count(*) FROM facts JOIN d0 ON facts.parent = d0.id JOIN d1 ON d0.parent = d1.id JOIN d2 ON d1.parent = d2.id JOIN d3 ON d2.parent = d3.id JOIN d4 ON d3.parent = d4.id WHERE facts.kind < 3 GROUP BY d4.kind";
 
   private static TestSession sql;
-  private static ClusterReader cluster;
+  private static ReadableCluster cluster;
 
   @BeforeAll
   static void load() {

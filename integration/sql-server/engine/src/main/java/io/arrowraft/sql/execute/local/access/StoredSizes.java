@@ -3,7 +3,7 @@ package io.arrowraft.sql.execute.local.access;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.arrowraft.keys.KeyRange;
-import io.arrowraft.spark.planner.cluster.ClusterReader;
+import io.arrowraft.spark.planner.cluster.ReadableCluster;
 import io.arrowraft.spark.planner.cluster.RowSizes;
 import io.arrowraft.spark.planner.statistics.RangeSize;
 import io.arrowraft.sql.session.StatementContext;
@@ -31,10 +31,10 @@ public final class StoredSizes {
 
   private final Cache<KeyRange, Count> recent =
       Caffeine.newBuilder().maximumSize(REUSED_COUNTS_MAX).executor(Runnable::run).build();
-  private final Function<Boolean, ClusterReader> cluster;
+  private final Function<Boolean, ReadableCluster> cluster;
 
   /** Creates the estimator from a function that returns the cluster, for stale reads or others. */
-  public StoredSizes(Function<Boolean, ClusterReader> cluster) {
+  public StoredSizes(Function<Boolean, ReadableCluster> cluster) {
     this.cluster = cluster;
   }
 
@@ -102,7 +102,7 @@ public final class StoredSizes {
 
   private RangeSize estimate(
       TableSchema table, IndexSchema index, List<KeyRange> ranges, StatementContext context) {
-    ClusterReader source = cluster.apply(context.reads().isStale());
+    ReadableCluster source = cluster.apply(context.reads().isStale());
     if (index != null) {
       return source.statistics().size(source.regions(ranges));
     }

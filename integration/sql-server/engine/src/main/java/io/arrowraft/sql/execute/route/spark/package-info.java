@@ -1,13 +1,17 @@
 /**
- * The Spark application of an SQL server. It starts with the first statement that needs it.
+ * The Spark route, and the SQL server's only use of the Spark connector. The Spark application
+ * starts with the first statement that needs it.
  *
  * <p>Reading order:
  *
  * <ol>
+ *   <li>{@code SparkRoute} prepares a session and a plan for a statement.
  *   <li>{@code SparkApplication} starts and stops Spark, with the properties from {@code
  *       SparkProperties} and, for a cluster, the classes in {@code ExecutorJar}.
  *   <li>{@code SparkJob} runs one plan and returns its rows one partition at a time, in the format
  *       of {@code EncodedPartition}.
+ *   <li>{@code ConnectorBulkWriter}, {@code ConnectorChangeQueries} and {@code
+ *       ConnectorCatalogProvider} implement {@link io.arrowraft.sql.spi}. They need no application.
  * </ol>
  *
  * <p>Invariants:

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * statistics, record batches, and the service safe points that protect a snapshot. Calls block,
  * with a timeout.
  */
-public interface ClusterReader {
+public interface ReadableCluster {
   /** Returns a new timestamp, at which everything committed before this call is visible. */
   long timestamp();
 
@@ -110,7 +110,7 @@ public interface ClusterReader {
   /**
    * Returns whether both objects refer to the same cluster, possibly through different addresses.
    */
-  default boolean isSameAs(ClusterReader other) {
+  default boolean isSameAs(ReadableCluster other) {
     return address().equals(other.address());
   }
 
