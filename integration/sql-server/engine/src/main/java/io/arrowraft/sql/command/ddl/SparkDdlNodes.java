@@ -295,10 +295,12 @@ final class SparkDdlNodes extends SqlBaseParserBaseVisitor<DdlStatement> {
 
   @Override
   public DdlStatement visitDropTablePartitions(DropTablePartitionsContext node) {
+    PartitionCommand.Kind kind =
+        node.EXISTS() != null ? PartitionCommand.Kind.DROP_IF_EXISTS : PartitionCommand.Kind.DROP;
     return node.VIEW() != null
         ? null
         : new PartitionCommand(
-            PartitionCommand.Kind.DROP,
+            kind,
             name(node.identifierReference()),
             node.partitionSpec().stream().map(this::selector).toList());
   }

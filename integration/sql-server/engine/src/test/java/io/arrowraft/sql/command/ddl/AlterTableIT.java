@@ -264,6 +264,18 @@ class AlterTableIT {
   }
 
   @Test
+  void skipsAMissingPartitionWithIfExists() {
+    try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      spark.run(
+          "CREATE TABLE t (p INT, n INT) PARTITIONED BY (p)",
+          "INSERT INTO t VALUES (1, 10), (2, 20)",
+          "ALTER TABLE t DROP IF EXISTS PARTITION (p = 1), PARTITION (p = 3)");
+
+      assertThat(spark.rows("SELECT n FROM t")).containsExactly("20");
+    }
+  }
+
+  @Test
   void keepsTheServersEnvironmentOutOfCommandsOnSpark() {
     for (String variable : List.of("${env:PATH}", "${env:HOME}")) {
       String quoted = "`" + variable + "`";
