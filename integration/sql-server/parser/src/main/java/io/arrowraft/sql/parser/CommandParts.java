@@ -9,9 +9,12 @@ import io.arrowraft.sql.parser.tree.command.EmbeddedExpression;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Parses the parts that several commands share. */
 final class CommandParts {
+  /** The keywords that a literal must follow. {@code OF} is that of {@code VERSION AS OF}. */
+  private static final Set<String> BEFORE_LITERAL = Set.of("LIMIT", "OFFSET", "SEPARATOR", "OF");
 
   private CommandParts() {}
 
@@ -23,11 +26,38 @@ final class CommandParts {
   static EmbeddedExpression expression(TokenCursor in) {
     int start = in.position();
     Optional<Expr> tree =
-        in.text().dialect() == Dialect.MYSQL
-            ? Optional.of(new QueryParser(in).values().expression())
-            : sparkExpression(in);
+        in.text().dialect() == Dialect.MYSQL ? mysqlExpression(in) : sparkExpression(in);
     return new EmbeddedExpression(
         tree, in.textBetween(start, in.position()), firstPlaceholder(in, start));
+  }
+
+  /**
+   * Parses an expression of MySQL's grammar, or skips it if its tree depends on an argument, as in
+   * {@code SET @a = (SELECT n FROM t LIMIT ?)}. The planner parses such an expression after it has
+   * replaced the placeholder by its value.
+   */
+  private static Optional<Expr> mysqlExpression(TokenCursor in) {
+    int start = in.position();
+    if (hasArgumentInPlaceOfLiteral(in.until(","))) {
+      return Optional.empty();
+    }
+    in.seek(start);
+    return Optional.of(new QueryParser(in).values().expression());
+  }
+
+  /** Returns whether a placeholder or a variable occurs where the grammar requires a literal. */
+  private static boolean hasArgumentInPlaceOfLiteral(List<Token> tokens) {
+    for (int i = 1; i < tokens.size(); i++) {
+      Token.Kind kind = tokens.get(i).kind();
+      if (kind == Token.Kind.PLACEHOLDER || kind == Token.Kind.VARIABLE) {
+        Token previous = tokens.get(i - 1);
+        boolean isCountAfterOffset = previous.is(",") && i >= 3 && tokens.get(i - 3).is("LIMIT");
+        if (isCountAfterOffset || BEFORE_LITERAL.contains(previous.keyword())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Skips an expression of Spark's grammar, and returns its tree if it is a plain literal. */

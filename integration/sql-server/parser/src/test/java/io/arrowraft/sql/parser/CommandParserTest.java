@@ -80,6 +80,22 @@ class CommandParserTest {
     assertThat(second.ownArguments(List.of(10, 20, 30, 40))).containsExactly(20, 30);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(SELECT n FROM t LIMIT ?)",
+        "(SELECT n FROM t LIMIT 2, ?)",
+        "(SELECT n FROM t LIMIT 1 OFFSET ?)",
+        "(SELECT GROUP_CONCAT(n SEPARATOR ?) FROM t)",
+        "(SELECT MAX(n) FROM t VERSION AS OF @version)"
+      })
+  void acceptsAnArgumentInPlaceOfALiteralInSet(String value) {
+    List<SetItem> items = setItems("SET @a = " + value + ", @b = 1");
+
+    assertThat(items).hasSize(2);
+    assertThat(((SetItem.UserVariable) items.get(0)).value().text().source()).isEqualTo(value);
+  }
+
   @Test
   void parsesTheClausesOfShow() {
     assertThat(parse("SHOW FULL COLUMNS FROM t FROM shop LIKE 'a%'"))

@@ -11,8 +11,8 @@ import java.util.Optional;
  * <p>The node retains its text because plans are cached by their text: a command that evaluates the
  * expression as part of a query plans that query only once.
  *
- * @param tree always present in MySQL's dialect. In Spark's dialect, whose expressions only Spark
- *     parses, it is present for a literal
+ * @param tree present in MySQL's dialect, unless it depends on an argument, as with {@code LIMIT
+ *     ?}. In Spark's dialect, whose expressions only Spark parses, it is present for a literal
  * @param text the expression as it was written, with its placeholders numbered from 0
  * @param firstPlaceholder the index of its first placeholder in the statement; 0 if it has none
  */
