@@ -247,13 +247,23 @@ final class ExpressionParser {
   /** Parses an operand without any operator. */
   Expr primary() {
     return switch (in.peek().kind()) {
-      case NUMBER, STRING, BINARY -> new Expr.Constant(in.literal());
+      case NUMBER, BINARY -> new Expr.Constant(in.literal());
+      case STRING -> adjacentStrings();
       case PLACEHOLDER -> new Expr.Placeholder(Integer.parseInt(in.next().text()));
       case PARAMETER -> new Expr.Parameter(Integer.parseInt(in.next().text()));
       case VARIABLE -> variable();
       case WORD, QUOTED_NAME -> in.peek(1).is(".") ? column() : startingWithWord();
       case SYMBOL, END -> parentheses();
     };
+  }
+
+  /** Joins strings that a comment separates. The lexer joins those that only spaces separate. */
+  private Expr adjacentStrings() {
+    StringBuilder joined = new StringBuilder();
+    while (in.peek().kind() == Kind.STRING) {
+      joined.append(in.string());
+    }
+    return Expr.of(joined.toString());
   }
 
   private Expr variable() {

@@ -97,6 +97,15 @@ class CommandParserTest {
   }
 
   @Test
+  void parsesTheGtidAssignmentOfMysqldump() {
+    SetItem.ServerVariable item =
+        (SetItem.ServerVariable) setItems("SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ 'u:1'").get(0);
+
+    assertThat(item.scope()).isEqualTo(Scope.GLOBAL);
+    assertThat(((Value.Computed) item.value()).expression().tree()).contains(Expr.of("+u:1"));
+  }
+
+  @Test
   void parsesTheClausesOfShow() {
     assertThat(parse("SHOW FULL COLUMNS FROM t FROM shop LIKE 'a%'"))
         .isEqualTo(
