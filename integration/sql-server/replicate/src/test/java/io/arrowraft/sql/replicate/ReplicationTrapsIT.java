@@ -50,9 +50,8 @@ class ReplicationTrapsIT {
 
   @AfterAll
   static void stopServers() throws InterruptedException {
-    mysql.kill();
-    mariaDb.kill();
-  }
+    // A server is missing if the tests were skipped because it is not installed.
+ if (mysql != null) { mysql.kill(); } if (mariaDb != null) { mariaDb.kill(); } }
 
   /**
    * A paragraph of {@code traps.txt}, whose tables must end up equal. Each {@code @} becomes its

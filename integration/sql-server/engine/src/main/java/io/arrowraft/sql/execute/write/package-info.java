@@ -1,10 +1,8 @@
 /**
- * Applies DML and bulk ingestion to tables, and enforces foreign keys.
+ * Applies DML and bulk ingestion to tables.
  *
  * <p>Read {@code WriteExecutor}, then {@code InsertExecution} with {@code RowInserter}, and {@code
- * ChangeExecution}. They change rows through a {@code StatementWriter}, which calls the {@code
- * ForeignKeyEnforcer}. {@code Ingestion} loads streams of rows, and {@code ForeignKeyReferences} is
- * maintained by DDL.
+ * ChangeExecution}. They change rows through a {@code StatementWriter}, which calls the table layer, where foreign keys are enforced. {@code Ingestion} loads streams of rows.
  *
  * <ol>
  *   <li>Rows change one after another, as in MySQL, but their locks are acquired in batches. The
