@@ -4,7 +4,7 @@ import io.arrowraft.sql.command.control.ExplainAnalyze;
 import io.arrowraft.sql.command.control.NamedStatements;
 import io.arrowraft.sql.session.SqlCommand;
 
-/** What a session does to run a statement, as the {@link StatementDispatcher} has determined. */
+/** The action that runs a statement in a session, chosen by the {@link StatementDispatcher}. */
 public sealed interface StatementAction {
   /** Passes the text of a query or DML statement to the planner, and runs the plan. */
   record Plan() implements StatementAction {}
@@ -23,7 +23,7 @@ public sealed interface StatementAction {
   /** Runs the prepared statement that {@code EXECUTE} names, which is dispatched in turn. */
   record RunPrepared(NamedStatements.Execution execution) implements StatementAction {}
 
-  /** How the metrics and the audit log report a command. */
+  /** The policy for reporting a command in the metrics and the audit log. */
   enum Reporting {
     /** It is audited if it is denied, or if it commits implicitly, as DDL does. */
     DEFAULT,

@@ -13,7 +13,7 @@ public interface BulkWriter {
   /** The heap for one buffer that is being filled, one in flight, and their encoded copies. */
   long MEMORY_BYTES = 24L << 20;
 
-  /** What {@link #create} does if a table has the name. */
+  /** The behavior of {@link #create} if the table already exists. */
   enum IfExists {
     FAIL,
     REPLACE

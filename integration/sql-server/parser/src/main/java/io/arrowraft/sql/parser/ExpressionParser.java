@@ -257,7 +257,7 @@ final class ExpressionParser {
     };
   }
 
-  /** Joins strings that a comment separates. The lexer joins those that only spaces separate. */
+  /** Joins strings separated by a comment. The lexer joins strings separated only by spaces. */
   private Expr adjacentStrings() {
     StringBuilder joined = new StringBuilder();
     while (in.peek().kind() == Kind.STRING) {

@@ -152,7 +152,7 @@ final class QueryParser {
   }
 
   /**
-   * Gives the clauses to a query block that has none of its own, even if it is in parentheses:
+   * Attaches the clauses to a query block that has no such clauses, even if it is in parentheses:
    * {@code (SELECT a FROM t) ORDER BY b} can read any column of {@code t}.
    */
   private static Query withOrderAndLimit(Query query, TrailingClauses clauses) {

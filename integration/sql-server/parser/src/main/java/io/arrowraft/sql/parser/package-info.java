@@ -7,7 +7,7 @@
  * QueryParser} and its {@code ExpressionParser}, on the same cursor.
  *
  * <ol>
- *   <li>The parsers use recursive descent. Those of queries and DML never backtrack.
+ *   <li>The parsers use recursive descent. The query and DML parsers never backtrack.
  *   <li>A tree is immutable, and depends on no schema.
  * </ol>
  *

@@ -16,7 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * What one module may use: a row of the table of modules in {@code internals.md}, which is the only
+ * A module's allowed dependencies: a row of the table of modules in {@code internals.md}, which is the only
  * declaration of these rules.
  *
  * @param module the module's directory, relative to the repository

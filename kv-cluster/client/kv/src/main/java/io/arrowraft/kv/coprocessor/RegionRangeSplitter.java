@@ -135,7 +135,7 @@ final class RegionRangeSplitter {
         .thenCompose(peer -> peer.isPresent() ? route(region, peer.get()) : awaitLearner(region));
   }
 
-  /** Caches the labels that the routing needs. Without a zone, only those of learners matter. */
+  /** Caches the labels that the routing needs. Without a zone, only learners' labels matter. */
   private CompletableFuture<Void> lookUpLabels(Region region) {
     if (!routing.needsLabels(region, replicas)) {
       return CompletableFuture.completedFuture(null);

@@ -312,7 +312,7 @@ public final class TableStage {
 
   /**
    * Same as {@link #replaceIfUnchanged}, for an {@code ALTER TABLE} that copies the rows. A
-   * replacement must keep the table's foreign keys, whereas an alteration drops those that the
+   * replacement must keep the table's foreign keys, whereas an alteration drops the keys that the
    * staged schema omits.
    */
   public CompletableFuture<Boolean> alterIfUnchanged(long tableId, Timestamp readAt) {

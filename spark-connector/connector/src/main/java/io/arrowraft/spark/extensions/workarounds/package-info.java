@@ -1,7 +1,7 @@
 /**
  * Rules that exist only because of a bug or limitation in Spark. Each class comment describes the
  * bug, the affected Spark versions and the Spark ticket, if one is known. The rules can be read in
- * any order. Those that the SQL server also needs are in {@link
+ * any order. The rules that the SQL server also needs are in {@link
  * io.arrowraft.spark.planner.workarounds planner.workarounds}.
  *
  * <p>{@code StreamTables} in {@link io.arrowraft.spark.write write} also works around a Spark bug,

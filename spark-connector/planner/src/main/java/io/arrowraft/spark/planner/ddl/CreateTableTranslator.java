@@ -130,7 +130,7 @@ public final class CreateTableTranslator {
 
   /**
    * Returns the definition for {@code CREATE TABLE ... LIKE} a connector table. It uses the stored
-   * types instead of those of {@code info}, because generated columns are expressions on them.
+   * types instead of the types in {@code info}, because generated columns are expressions on them.
    */
   public static TableDefinition copyOf(TableSchema source, TableName name, TableInfo info) {
     Map<String, String> properties = new TreeMap<>(TableProperties.of(source));

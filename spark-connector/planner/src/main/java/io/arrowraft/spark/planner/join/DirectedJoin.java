@@ -15,7 +15,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /**
- * An outer, semi or anti join. Unlike those of an inner join, its sides do not depend on their
+ * An outer, semi or anti join. Unlike in an inner join, its sides do not depend on their
  * sizes: the input whose rows it preserves or selects is the probe side. In each of these, that is
  * {@code a}:
  *

@@ -17,7 +17,7 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 
 /**
  * A join whose inputs and keys have been chosen. The rows of the build side are buffered in a hash
- * table, and those of the probe side stream past it.
+ * table, and the rows of the probe side stream past it.
  *
  * @param keys each has a key on both sides; empty for a cross product
  * @param residuals conditions that must be unable to fail, because the engine evaluates them for

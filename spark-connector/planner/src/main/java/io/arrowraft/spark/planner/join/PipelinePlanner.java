@@ -35,7 +35,7 @@ import scala.Option;
  *
  * <p>The vectorized engine lacks some operators. In {@code a JOIN (SELECT k, RANK() OVER (...) FROM
  * b) r ON a.k = r.k}, the SQL server runs the window itself and passes its rows to the join's
- * pipeline. A Spark driver has no operators of its own, so that join is not translated for it.
+ * pipeline. A Spark driver does not run operators, so that join is not translated for it.
  */
 public final class PipelinePlanner {
   private final PlanScope scope;

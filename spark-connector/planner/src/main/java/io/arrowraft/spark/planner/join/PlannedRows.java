@@ -114,7 +114,7 @@ public final class PlannedRows {
     return withPipeline(pipeline.then(selection, text, Cardinalities.ofFilter(this, conditions)));
   }
 
-  /** Replaces the columns. {@code EXPLAIN} lists those that are computed. */
+  /** Replaces the columns. {@code EXPLAIN} lists the computed columns. */
   PlannedRows project(List<? extends NamedExpression> columns) {
     List<Expression> computed =
         columns.stream()
@@ -134,7 +134,7 @@ public final class PlannedRows {
   }
 
   /**
-   * Appends those of the columns that are computed. Joins and sorts refer to their keys by
+   * Appends only the computed columns in the list. Joins and sorts refer to their keys by
    * position, so {@code ORDER BY a + b} needs a column for {@code a + b}.
    */
   PlannedRows withComputedColumns(List<NamedExpression> columns) {

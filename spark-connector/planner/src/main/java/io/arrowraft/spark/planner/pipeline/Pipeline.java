@@ -101,7 +101,7 @@ public record Pipeline(Source source, List<Step> steps) {
 
     /**
      * Returns whether this many keys fit in a request and exclude enough rows. The ids of the
-     * customers {@code WHERE city = 'Oslo'} do, and those of all customers do not.
+     * customers {@code WHERE city = 'Oslo'} do, and the ids of all customers do not.
      */
     boolean isWorthSending(double keys) {
       return keys <= KeySet.KEYS_MAX

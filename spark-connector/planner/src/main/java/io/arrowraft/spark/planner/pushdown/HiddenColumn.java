@@ -57,7 +57,7 @@ public record HiddenColumn(
     return all;
   }
 
-  /** Returns the first position after those of these columns. */
+  /** Returns the first position after the hidden columns. */
   static int endPosition(TableSchema table) {
     return of(table).stream().mapToInt(HiddenColumn::position).max().orElseThrow() + 1;
   }

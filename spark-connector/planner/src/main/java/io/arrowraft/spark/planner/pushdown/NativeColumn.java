@@ -75,7 +75,7 @@ public record NativeColumn(TableSchema table, Column column, boolean isRowId)
         : new NativeColumn(table, column, table.primaryKeyColumns().contains(column)).field();
   }
 
-  /** Returns the position in a scan, which is after those of the other metadata columns. */
+  /** Returns the position in a scan, which is after the other metadata columns. */
   public int position() {
     return HiddenColumn.endPosition(table)
         + (isRowId ? table.columns().size() : 0)

@@ -146,7 +146,7 @@ public final class SparkParser {
     @Override
     public Expression visitPosParameterLiteral(PosParameterLiteralContext node) {
       int slot = text.slotAt(offsetOf(node));
-      // Without a position of its own, the parameter would get that of its operator.
+      // Without an explicit position, the parameter would inherit its operator's position.
       return ParserUtils.withOrigin(node, Option.empty(), () -> parameters.apply(slot));
     }
 

@@ -28,7 +28,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Window;
 import scala.Option;
 
 /**
- * The order in which MySQL returns rows that have no {@code ORDER BY} of their own: that of the
+ * The order in which MySQL returns rows that have no {@code ORDER BY}: the order of the
  * last window, or of the derived table that they come from. Applications rely on it:
  *
  * <pre>

@@ -52,7 +52,7 @@ final class QueryBlock {
   private FromColumns proposedRow = FromColumns.NONE;
   private TableSchema writtenTable;
 
-  /** Creates a block for expressions outside a {@code SELECT}, such as those of {@code VALUES}. */
+  /** Creates a block for expressions outside a {@code SELECT}, for example in {@code VALUES}. */
   QueryBlock(Scope scope) {
     this.scope = scope;
     this.namedWindows = Map.of();

@@ -143,7 +143,7 @@ final class MySqlComparisons {
     };
   }
 
-  /** Compares the operands of a written operator, unlike those of {@code IN} or {@code BETWEEN}. */
+  /** Builds an explicit comparison, as opposed to one implied by {@code IN} or {@code BETWEEN}. */
   private static Expression compareOperands(Operator operator, Expression left, Expression right) {
     return compareYears(
         operator,

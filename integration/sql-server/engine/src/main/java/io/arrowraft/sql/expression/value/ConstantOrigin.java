@@ -4,7 +4,7 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 
 /**
- * How a constant string was written, in the few cases in which that changes its meaning in MySQL.
+ * The syntactic form of a constant string, in the few cases where it changes its meaning in MySQL.
  * Literals, placeholders and variables all become parameters, and share a plan only if they have
  * the same origin.
  */

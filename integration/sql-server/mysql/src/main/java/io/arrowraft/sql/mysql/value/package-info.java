@@ -1,5 +1,5 @@
 /**
- * Converts between Catalyst's values and those of the MySQL protocol.
+ * Converts between Catalyst values and MySQL protocol values.
  *
  * <p>Requests: {@link io.arrowraft.sql.encoding.ClientCharset} decodes the text of a statement, and
  * {@link io.arrowraft.sql.mysql.value.ArgumentDecoder} the arguments of a prepared one. Responses:

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * @param end the offset after its last character
  */
 public record NameReference(String name, Form form, boolean called, int start, int end) {
-  /** How a name is written. */
+  /** The syntactic form of a name. */
   public enum Form {
     /** A word, which may also be a keyword. */
     UNQUOTED,

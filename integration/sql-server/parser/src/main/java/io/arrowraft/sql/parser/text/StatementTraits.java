@@ -72,7 +72,7 @@ public final class StatementTraits {
     return new TokenCursor(text).until("LIMIT").size() < text.tokenCount();
   }
 
-  /** Returns whether a name in an expression may refer to a table of its own. */
+  /** Returns whether an expression may refer to a table through a subquery or a qualified name. */
   public static boolean hasSubqueryOrQualifiedName(SqlText expression) {
     return expression.tokens().stream().anyMatch(token -> token.is("SELECT") || token.is("."));
   }

@@ -24,7 +24,7 @@ public final class TokenCursor {
     this.tokens = text.tokens();
   }
 
-  /** Returns the tokens from one position to before another as a statement of their own. */
+  /** Returns the tokens from {@code start} to {@code end} (exclusive) as a separate statement. */
   public SqlText textBetween(int start, int end) {
     return text.range(start, end);
   }

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.parser.text;
 
-/** What a parameter of a {@link LiftedStatement} replaces. */
+/** The literal, placeholder or variable that a parameter of a {@link LiftedStatement} replaces. */
 public sealed interface ValueSource
     permits LiteralValue, ValueSource.Placeholder, ValueSource.Variable {
   /**

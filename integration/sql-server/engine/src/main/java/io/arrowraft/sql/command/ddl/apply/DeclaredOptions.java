@@ -38,7 +38,7 @@ public final class DeclaredOptions {
   private final Optional<String> collation;
   private final Optional<Long> autoIncrement;
 
-  /** Rejects the unsupported options, and warns about those that are ignored. */
+  /** Rejects unsupported options, and warns about ignored options. */
   public DeclaredOptions(List<SchemaOption> options, Consumer<String> warnings) {
     for (SchemaOption option : options) {
       requireSupported(option);
@@ -68,7 +68,7 @@ public final class DeclaredOptions {
   }
 
   /**
-   * Rejects reserved properties of a database or a view. Those of a table are checked with its
+   * Rejects reserved properties of a database or a view. A table's properties are checked with its
    * schema.
    */
   public void requireSupportedProperties() {

@@ -43,7 +43,7 @@ import org.apache.spark.sql.types.TimestampType;
 
 /**
  * Resolves the declared columns, keys and constraints of a table to {@link ElementSpec}s, and
- * rejects those that are not supported. It expands abbreviations: {@code id SERIAL} becomes a
+ * rejects unsupported elements. It expands abbreviations: {@code id SERIAL} becomes a
  * {@code BIGINT UNSIGNED AUTO_INCREMENT} column and a unique index.
  */
 public final class MySqlElements {

@@ -1,5 +1,5 @@
 /**
- * What the coprocessor route and the Spark route share: the admission queue ({@code
+ * Classes shared by the coprocessor route and the Spark route: the admission queue ({@code
  * AnalyticsQueue}), a statement's place in it ({@code AnalyticalRun}), and the binding of a cached
  * plan to one execution ({@code PlanBinder}).
  *

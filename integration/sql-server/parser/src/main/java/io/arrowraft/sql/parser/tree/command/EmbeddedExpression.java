@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public record EmbeddedExpression(Optional<Expr> tree, SqlText text, int firstPlaceholder) {
 
-  /** Returns the arguments of this expression's placeholders, given those of the statement. */
+  /** Returns the arguments of this expression's placeholders, given the statement's arguments. */
   public <T> List<T> ownArguments(List<T> statementArguments) {
     return statementArguments.subList(firstPlaceholder, firstPlaceholder + text.placeholders());
   }

@@ -47,7 +47,7 @@ public sealed interface LockStatement extends CommandStatement {
       targets = List.copyOf(targets);
     }
 
-    /** What is flushed. */
+    /** The object to flush. */
     public enum Target {
       LOGS,
       BINARY_LOGS,

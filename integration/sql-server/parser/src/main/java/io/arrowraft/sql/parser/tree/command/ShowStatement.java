@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 public sealed interface ShowStatement extends CommandStatement {
   /** Lists objects of the whole server: {@code SHOW VARIABLES LIKE 'sql%'}. */
   record ServerObjects(Kind kind, Optional<Filter> filter) implements ShowStatement {
-    /** What is listed. */
+    /** The kind of object to list. */
     public enum Kind {
       DATABASES,
       SESSION_VARIABLES,
@@ -38,7 +38,7 @@ public sealed interface ShowStatement extends CommandStatement {
    */
   record DatabaseObjects(Kind kind, Optional<String> database, Optional<Filter> filter)
       implements ShowStatement {
-    /** What is listed. */
+    /** The kind of object to list. */
     public enum Kind {
       TABLES,
       FULL_TABLES,
@@ -58,7 +58,7 @@ public sealed interface ShowStatement extends CommandStatement {
   /** Lists parts of a table: {@code SHOW COLUMNS FROM orders}. */
   record TableObjects(Kind kind, QualifiedName table, Optional<Filter> filter)
       implements ShowStatement {
-    /** What is listed. */
+    /** The kind of object to list. */
     public enum Kind {
       COLUMNS,
       FULL_COLUMNS,
@@ -73,7 +73,7 @@ public sealed interface ShowStatement extends CommandStatement {
 
   /** A statement without clauses, such as {@code SHOW BINARY LOGS}. */
   record Report(Kind kind) implements ShowStatement {
-    /** What is reported. */
+    /** The kind of report. */
     public enum Kind {
       PROCESSLIST,
       FULL_PROCESSLIST,

@@ -22,7 +22,7 @@ public record AnalyzeTables(
     return visitor.visitAnalyzeTables(this);
   }
 
-  /** What is analyzed. */
+  /** The scope of the analysis. */
   public enum Target {
     /** The server chooses the columns. */
     DEFAULT_COLUMNS,

@@ -3,7 +3,7 @@ package io.arrowraft.sql.parser.tree.ddl;
 /** {@code DEFAULT 0}. */
 public record DefaultClause(Form form, SchemaExpression value) implements ColumnAttribute {
   /**
-   * How the value is written. MySQL treats {@code DEFAULT 1} and {@code DEFAULT (1)} differently.
+   * The syntactic form of the value. MySQL treats {@code DEFAULT 1} and {@code DEFAULT (1)} differently.
    */
   public enum Form {
     /** {@code NULL} or {@code (NULL)}. */

@@ -14,7 +14,7 @@ public record PartitionScheme(Method method, List<Partition> partitions) impleme
     partitions = List.copyOf(partitions);
   }
 
-  /** How a row is assigned to a partition. */
+  /** The method that assigns a row to a partition. */
   public enum Method {
     HASH,
     KEY,
