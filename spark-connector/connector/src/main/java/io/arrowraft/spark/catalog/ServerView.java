@@ -3,6 +3,7 @@ package io.arrowraft.spark.catalog;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.planner.ddl.FailingQuery;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
 import io.arrowraft.spark.planner.table.SparkIdentifiers;
@@ -99,7 +100,7 @@ final class ServerView {
    * Spark casts to the view's types, which would turn a TINYINT(1) of 5 into true and then into 1.
    */
   private StructType mappedColumns() {
-    StructField[] fields = ((StructType) DataType.fromJson(view.columns())).fields();
+    StructField[] fields = ViewSchema.of(view).fields();
     for (ViewConditions.Input input : conditions.inputs()) {
       for (int position : input.outputs()) {
         DataType type = table(input).orElseThrow().field(column(input).orElseThrow()).dataType();

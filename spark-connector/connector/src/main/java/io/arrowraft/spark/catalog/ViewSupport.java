@@ -4,6 +4,7 @@ import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.cluster.ClusterCatalog;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
@@ -23,7 +24,6 @@ import org.apache.spark.sql.connector.catalog.Relation;
 import org.apache.spark.sql.connector.catalog.RelationCatalog;
 import org.apache.spark.sql.connector.catalog.TableSummary;
 import org.apache.spark.sql.connector.catalog.View;
-import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 
@@ -201,7 +201,7 @@ public interface ViewSupport extends ConnectorCatalog, RelationCatalog {
         // Spark pads the operands of a comparison only if a CHAR is described by metadata.
         .withSchema(
             CharVarcharUtils.replaceCharVarcharWithStringInSchema(
-                (StructType) DataType.fromJson(view.columns())))
+                ViewSchema.of(view)))
         .withQueryColumnNames(view.queryColumns().toArray(String[]::new))
         .withSchemaMode(view.schemaMode().orElse(null))
         .withCurrentCatalog(view.catalog().orElse(name()))

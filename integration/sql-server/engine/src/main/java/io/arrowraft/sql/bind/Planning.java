@@ -3,6 +3,7 @@ package io.arrowraft.sql.bind;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.options.LockWaitPolicy;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.sql.bind.analysis.LockedRelations;
 import io.arrowraft.sql.bind.analysis.ParsedSize;
 import io.arrowraft.sql.bind.analysis.QueryAnalysis;
@@ -198,7 +199,7 @@ public final class Planning {
     }
     QueryAnalysis.requireViewDepth(written, viewDepth);
     ViewDefinition definition = view.definition();
-    List<String> columns = List.of(ViewText.columns(definition).fieldNames());
+    List<String> columns = List.of(ViewSchema.of(definition).fieldNames());
     return ViewText.mysql(definition)
         .map(
             sql ->

@@ -1,9 +1,9 @@
 package io.arrowraft.sql.flight;
 
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.catalog.metadata.TableKey;
-import io.arrowraft.sql.catalog.metadata.ViewText;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.TableConstraint.ForeignKey;
@@ -88,7 +88,7 @@ final class CatalogRows {
     StructType columns =
         type.equals(TABLE)
             ? SparkTypes.schema(catalog.existingTable(name))
-            : ViewText.columns(catalog.view(name).orElseThrow());
+            : ViewSchema.of(catalog.view(name).orElseThrow());
     List<Field> fields = Stream.of(columns.fields()).map(column -> field(name, column)).toList();
     byte[] serialized = new Schema(fields).serializeAsMessage();
     context.reserve(serialized.length);

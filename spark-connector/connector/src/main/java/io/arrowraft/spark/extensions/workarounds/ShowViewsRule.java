@@ -4,6 +4,7 @@ import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.catalog.ConnectorCatalog;
 import io.arrowraft.spark.catalog.NameResolver;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.spark.version.SupportedSpark;
 import io.arrowraft.table.TableName;
@@ -19,8 +20,6 @@ import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.catalyst.util.QuotingUtils;
 import org.apache.spark.sql.catalyst.util.StringUtils;
 import org.apache.spark.sql.execution.datasources.v2.ShowTablesExtendedExec;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 
 /**
@@ -63,7 +62,7 @@ public final class ShowViewsRule extends Rule<LogicalPlan> {
                 catalog,
                 name.namespace(),
                 name.name(),
-                ((StructType) DataType.fromJson(view.columns())).treeString());
+                ViewSchema.of(view).treeString());
     return new GenericInternalRow(
         new Object[] {
           UTF8String.fromString(QuotingUtils.quoteIfNeeded(name.namespace())),

@@ -6,7 +6,7 @@ import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.ddl.ViewConditions;
-import io.arrowraft.sql.catalog.metadata.ViewText;
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.plan.PlanTrees;
@@ -64,7 +64,7 @@ final class StoredViewColumns {
     if (view.queryColumns().isEmpty() || hasSchemaMode("EVOLUTION")) {
       return new ArrayList<>(output);
     }
-    StructField[] declared = ViewText.columns(view).fields();
+    StructField[] declared = ViewSchema.of(view).fields();
     List<Attribute> unused = new ArrayList<>(output);
     List<NamedExpression> columns = new ArrayList<>();
     for (int i = 0; i < declared.length; i++) {

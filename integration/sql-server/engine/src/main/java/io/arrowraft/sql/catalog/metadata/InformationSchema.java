@@ -2,6 +2,7 @@ package io.arrowraft.sql.catalog.metadata;
 
 import static io.arrowraft.sql.catalog.metadata.ColumnDescription.CHARACTER_SET;
 
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.sql.catalog.metadata.SystemRelation.Rows;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
@@ -120,7 +121,7 @@ public final class InformationSchema {
         .views()
         .forEach(
             (name, view) ->
-                columns(scope, rows, name, ColumnDescription.of(ViewText.columns(view))));
+                columns(scope, rows, name, ColumnDescription.of(ViewSchema.of(view))));
   }
 
   /**

@@ -4,8 +4,6 @@ import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.planner.ddl.FailingQuery;
 import java.util.List;
 import java.util.Optional;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.StructType;
 
 /**
  * The two SQL definitions of a view. Its query is always Spark SQL. A view that was created in
@@ -23,11 +21,6 @@ public final class ViewText {
 
   public static Optional<String> mysql(ViewDefinition view) {
     return Optional.ofNullable(view.settings().get(MYSQL));
-  }
-
-  /** Returns the columns that a view had when it was created. */
-  public static StructType columns(ViewDefinition view) {
-    return (StructType) DataType.fromJson(view.columns());
   }
 
   /**

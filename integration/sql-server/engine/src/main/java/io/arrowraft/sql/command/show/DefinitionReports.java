@@ -3,6 +3,7 @@ package io.arrowraft.sql.command.show;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.TableProperties;
+import io.arrowraft.spark.planner.ddl.ViewSchema;
 import io.arrowraft.spark.planner.table.SparkIdentifiers;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.planner.workarounds.SparkCreateStatement;
@@ -121,7 +122,7 @@ final class DefinitionReports {
           "CREATE ALGORITHM=UNDEFINED SQL SECURITY INVOKER VIEW %s (%s) %s"
               .formatted(
                   SqlQuoting.identifier(name.name()),
-                  SqlQuoting.identifiers(List.of(ViewText.columns(view.get()).fieldNames())),
+                  SqlQuoting.identifiers(List.of(ViewSchema.of(view.get()).fieldNames())),
                   ViewText.mysql(view.get())
                       .map(sql -> "AS " + sql)
                       .orElse("LANGUAGE SPARK AS " + view.get().query()));
@@ -214,7 +215,7 @@ final class DefinitionReports {
     Optional<StructType> derived =
         InformationSchema.isNamed(name.namespace())
             ? SystemTables.find(name.namespace(), name.name()).map(SystemRelation::schema)
-            : catalog.view(name).map(ViewText::columns);
+            : catalog.view(name).map(ViewSchema::of);
     if (derived.isPresent()) {
       for (StructField field : derived.get().fields()) {
         rows.add(
