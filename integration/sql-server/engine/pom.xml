@@ -12,6 +12,10 @@
   <artifactId>arrowraft-sql-engine</artifactId>
   <name>Arrowraft :: sql-engine</name>
   <description>SQL sessions, planning with Catalyst, and execution on the table API</description>
+  <properties>
+    <!-- All remaining modules wait for this one, so its tests can use both cores. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-planner</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId></dependency>
@@ -42,12 +46,6 @@
         <executions>
           <execution><goals><goal>generate</goal></goals></execution>
         </executions>
-      </plugin>
-      <plugin>
-        <!-- All remaining modules wait for this one, so its tests can use both cores. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration><forkCount>2</forkCount></configuration>
       </plugin>
       <plugin>
         <!-- The protocol modules use the test fixtures of this module. -->

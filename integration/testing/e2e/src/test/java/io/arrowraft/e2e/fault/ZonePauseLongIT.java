@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures how long SQL statements wait during faults in a cluster with three zones. Zone N has a
  * placement driver member and a store, which leads the table tN. Zone 1 has the SQL server, and
  * zone 3 leads the catalog. No statement may fail. The limits are checked in simulated time, by
- * {@code ZoneFailureTest}.
+ * {@code ZoneFailureIT}.
  */
 @Tag("nightly")
 class ZonePauseLongIT {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Tests address reuse between two new clusters whose stores, regions and peers have the same ids. A
  * store of one cluster crashes, and a store of the other starts listening at its address.
  */
-class ReusedAddressTest {
+class ReusedAddressIT {
   /**
    * Number of seeds to test. Only seeds in which both clusters have the same ids and terms count,
    * which is about one seed in eight.

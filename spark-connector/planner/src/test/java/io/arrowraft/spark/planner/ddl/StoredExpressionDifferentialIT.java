@@ -77,7 +77,7 @@ import scala.Option;
  * is also stored, displayed and parsed again in a session with another time zone. The system
  * properties {@code expressions.seed} and {@code expressions.count} vary the test.
  */
-class StoredExpressionDifferentialTest {
+class StoredExpressionDifferentialIT {
   private static final long SEED = Long.getLong("expressions.seed", 1);
   private static final int COUNT = Integer.getInteger("expressions.count", 100);
   private static final int ROWS = 60;

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests placement driver membership changes under fault injection. */
-class PlacementMembersTest {
+class PlacementMembersIT {
   private static final List<FaultKind> KINDS =
       List.of(
           FaultKind.CRASH_PLACEMENT,

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests how long transactions wait during a fault, in simulated time and with the default timeouts.
  * Each of three zones has a store, a placement driver member and a client, and leads one table.
  */
-class ZoneFailureTest {
+class ZoneFailureIT {
   private static final ClientOptions DEFAULTS = ClientOptions.of("pd:2379");
   private static final Duration FAILOVER_MAX = Duration.ofSeconds(3);
   private static final Duration NO_PAUSE = Duration.ofMillis(400);

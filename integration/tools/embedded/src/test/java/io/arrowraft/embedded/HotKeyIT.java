@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retries of the blocking {@link AsyncClient#transact} under contention. */
-class HotKeyTest {
+class HotKeyIT {
   private static final int CALLERS = 128;
 
   @TempDir private static Path directory;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Replays simulation runs that previously found bugs, with their original options. Each run is a
  * file in {@code regressions} that is named after the fixed behavior and describes the bug.
  */
-class RegressionTest {
+class RegressionIT {
   @ParameterizedTest
   @MethodSource("runs")
   void passesRunThatPreviouslyFailed(Path run) throws IOException {
@@ -33,7 +33,7 @@ class RegressionTest {
   }
 
   static List<Named<Path>> runs() throws IOException, URISyntaxException {
-    Path folder = Path.of(RegressionTest.class.getResource("/regressions").toURI());
+    Path folder = Path.of(RegressionIT.class.getResource("/regressions").toURI());
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .sorted()

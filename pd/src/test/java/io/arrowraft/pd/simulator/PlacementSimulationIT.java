@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests replica placement with labels, rules, store limits, full disks and disconnected stores. */
-class PlacementSimulationTest {
+class PlacementSimulationIT {
   private static final int REGIONS = 300;
   private static final Duration LONG = Duration.ofHours(3);
 

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Tests client latency with the default timeouts while a store is down. */
-class DeadStoreTest {
+class DeadStoreIT {
   private static final ClientOptions DEFAULTS = ClientOptions.of("pd:2379");
   private static final Duration REQUEST = DEFAULTS.timeouts().request();
 
