@@ -86,8 +86,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${e2e.forks}</forkCount>
-          <!-- These JVMs run Spark for many minutes, so C2 pays off for the hottest methods. -->
-          <argLine>${test.jvm.options} -XX:TieredStopAtLevel=4 -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=3000 -XX:Tier4CompileThreshold=60000 -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:ReservedCodeCacheSize=512m</argLine>
           <systemPropertyVariables>
             <expected.spark.version>${spark.version}</expected.spark.version>
             <!-- By default, each broadcast join takes a page of 64 MiB, and ten of them can exhaust the heap. -->

@@ -112,7 +112,8 @@ final class ServerView {
   }
 
   /**
-   * Spark analyzes a view only with its own settings, but the session's settings select the mapping.
+   * Spark analyzes a view only with its own settings, but the session's settings select the
+   * mapping.
    */
   private Map<String, String> settings() {
     SQLConf session = SQLConf.get();

@@ -199,9 +199,7 @@ public interface ViewSupport extends ConnectorCatalog, RelationCatalog {
     return new View.Builder()
         .withQueryText(view.query())
         // Spark pads the operands of a comparison only if a CHAR is described by metadata.
-        .withSchema(
-            CharVarcharUtils.replaceCharVarcharWithStringInSchema(
-                ViewSchema.of(view)))
+        .withSchema(CharVarcharUtils.replaceCharVarcharWithStringInSchema(ViewSchema.of(view)))
         .withQueryColumnNames(view.queryColumns().toArray(String[]::new))
         .withSchemaMode(view.schemaMode().orElse(null))
         .withCurrentCatalog(view.catalog().orElse(name()))

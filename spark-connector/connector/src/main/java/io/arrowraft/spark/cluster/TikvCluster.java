@@ -83,7 +83,8 @@ public interface TikvCluster extends ReadableCluster {
   ClusterCatalog catalog();
 
   /**
-   * Returns a reader of all key-value pairs in a key space, including the pairs that belong to tables.
+   * Returns a reader of all key-value pairs in a key space, including the pairs that belong to
+   * tables.
    */
   KeyValueSource pairs(KeySpace space);
 

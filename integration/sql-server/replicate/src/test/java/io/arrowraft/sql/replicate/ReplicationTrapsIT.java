@@ -51,7 +51,13 @@ class ReplicationTrapsIT {
   @AfterAll
   static void stopServers() throws InterruptedException {
     // A server is missing if the tests were skipped because it is not installed.
- if (mysql != null) { mysql.kill(); } if (mariaDb != null) { mariaDb.kill(); } }
+    if (mysql != null) {
+      mysql.kill();
+    }
+    if (mariaDb != null) {
+      mariaDb.kill();
+    }
+  }
 
   /**
    * A paragraph of {@code traps.txt}, whose tables must end up equal. Each {@code @} becomes its

@@ -16,8 +16,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * A module's allowed dependencies: a row of the table of modules in {@code internals.md}, which is the only
- * declaration of these rules.
+ * A module's allowed dependencies: a row of the table of modules in {@code internals.md}, which is
+ * the only declaration of these rules.
  *
  * @param module the module's directory, relative to the repository
  * @param modules the directories of the modules that it may use

@@ -58,11 +58,7 @@ public final class ShowViewsRule extends Rule<LogicalPlan> {
   private static InternalRow row(String catalog, TableName name, ViewDefinition view) {
     String information =
         "Catalog: %s\nNamespace: %s\nTable: %s\nType: VIEW\nSchema: %s\n"
-            .formatted(
-                catalog,
-                name.namespace(),
-                name.name(),
-                ViewSchema.of(view).treeString());
+            .formatted(catalog, name.namespace(), name.name(), ViewSchema.of(view).treeString());
     return new GenericInternalRow(
         new Object[] {
           UTF8String.fromString(QuotingUtils.quoteIfNeeded(name.namespace())),

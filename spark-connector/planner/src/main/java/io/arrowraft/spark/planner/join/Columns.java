@@ -16,7 +16,8 @@ import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.types.StringType;
 
 /**
- * Maps Catalyst's columns, which have ids, to the vectorized engine's columns, which have positions.
+ * Maps Catalyst's columns, which have ids, to the vectorized engine's columns, which have
+ * positions.
  */
 final class Columns {
   private Columns() {}

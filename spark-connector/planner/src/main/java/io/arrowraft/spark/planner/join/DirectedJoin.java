@@ -15,9 +15,8 @@ import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /**
- * An outer, semi or anti join. Unlike in an inner join, its sides do not depend on their
- * sizes: the input whose rows it preserves or selects is the probe side. In each of these, that is
- * {@code a}:
+ * An outer, semi or anti join. Unlike in an inner join, its sides do not depend on their sizes: the
+ * input whose rows it preserves or selects is the probe side. In each of these, that is {@code a}:
  *
  * <pre>{@code
  * a LEFT JOIN b ON a.k = b.k                             LEFT

@@ -134,8 +134,8 @@ public final class PlannedRows {
   }
 
   /**
-   * Appends only the computed columns in the list. Joins and sorts refer to their keys by
-   * position, so {@code ORDER BY a + b} needs a column for {@code a + b}.
+   * Appends only the computed columns in the list. Joins and sorts refer to their keys by position,
+   * so {@code ORDER BY a + b} needs a column for {@code a + b}.
    */
   PlannedRows withComputedColumns(List<NamedExpression> columns) {
     List<NamedExpression> extended = new ArrayList<>(output);

@@ -28,8 +28,8 @@ import org.apache.spark.sql.catalyst.plans.logical.Window;
 import scala.Option;
 
 /**
- * The order in which MySQL returns rows that have no {@code ORDER BY}: the order of the
- * last window, or of the derived table that they come from. Applications rely on it:
+ * The order in which MySQL returns rows that have no {@code ORDER BY}: the order of the last
+ * window, or of the derived table that they come from. Applications rely on it:
  *
  * <pre>
  * SELECT json_arrayagg(name) FROM (SELECT *, row_number() OVER (ORDER BY name) FROM t LIMIT 3) s

@@ -120,8 +120,7 @@ public final class InformationSchema {
     scope
         .views()
         .forEach(
-            (name, view) ->
-                columns(scope, rows, name, ColumnDescription.of(ViewSchema.of(view))));
+            (name, view) -> columns(scope, rows, name, ColumnDescription.of(ViewSchema.of(view))));
   }
 
   /**

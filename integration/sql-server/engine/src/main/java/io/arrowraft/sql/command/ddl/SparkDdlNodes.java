@@ -347,8 +347,12 @@ final class SparkDdlNodes extends SqlBaseParserBaseVisitor<DdlStatement> {
   private CallProcedure.Argument argument(FunctionArgumentContext argument) {
     var named = Optional.ofNullable(argument.namedArgumentExpression());
     ExpressionContext value = named.map(pair -> pair.value).orElseGet(argument::expression);
-    if (value == null) { throw SqlError.UNSUPPORTED.exception("A procedure cannot take a table as an argument. Pass its name as a string."); }
-Optional<String> constant = builder.expression(value) instanceof Literal literal && literal.value() != null
+    if (value == null) {
+      throw SqlError.UNSUPPORTED.exception(
+          "A procedure cannot take a table as an argument. Pass its name as a string.");
+    }
+    Optional<String> constant =
+        builder.expression(value) instanceof Literal literal && literal.value() != null
             ? Optional.of(literal.toString())
             : Optional.empty();
     return new CallProcedure.Argument(

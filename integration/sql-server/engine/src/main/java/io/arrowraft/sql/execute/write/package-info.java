@@ -2,7 +2,8 @@
  * Applies DML and bulk ingestion to tables.
  *
  * <p>Read {@code WriteExecutor}, then {@code InsertExecution} with {@code RowInserter}, and {@code
- * ChangeExecution}. They change rows through a {@code StatementWriter}, which calls the table layer, where foreign keys are enforced. {@code Ingestion} loads streams of rows.
+ * ChangeExecution}. They change rows through a {@code StatementWriter}, which calls the table
+ * layer, where foreign keys are enforced. {@code Ingestion} loads streams of rows.
  *
  * <ol>
  *   <li>Rows change one after another, as in MySQL, but their locks are acquired in batches. The

@@ -87,7 +87,8 @@ record SupportedPart(DdlEffect effect, List<String> omissions) {
   }
 
   /**
-   * {@code SHOW CREATE TABLE} prints these attributes after the attributes that affect stored values.
+   * {@code SHOW CREATE TABLE} prints these attributes after the attributes that affect stored
+   * values.
    */
   private static boolean followsType(ColumnAttribute attribute) {
     return attribute instanceof DefaultClause

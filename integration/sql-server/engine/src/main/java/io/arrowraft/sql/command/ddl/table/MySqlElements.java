@@ -43,8 +43,8 @@ import org.apache.spark.sql.types.TimestampType;
 
 /**
  * Resolves the declared columns, keys and constraints of a table to {@link ElementSpec}s, and
- * rejects unsupported elements. It expands abbreviations: {@code id SERIAL} becomes a
- * {@code BIGINT UNSIGNED AUTO_INCREMENT} column and a unique index.
+ * rejects unsupported elements. It expands abbreviations: {@code id SERIAL} becomes a {@code BIGINT
+ * UNSIGNED AUTO_INCREMENT} column and a unique index.
  */
 public final class MySqlElements {
   private final Consumer<String> warnings;

@@ -3,7 +3,8 @@ package io.arrowraft.sql.parser.tree.ddl;
 /** {@code DEFAULT 0}. */
 public record DefaultClause(Form form, SchemaExpression value) implements ColumnAttribute {
   /**
-   * The syntactic form of the value. MySQL treats {@code DEFAULT 1} and {@code DEFAULT (1)} differently.
+   * The syntactic form of the value. MySQL treats {@code DEFAULT 1} and {@code DEFAULT (1)}
+   * differently.
    */
   public enum Form {
     /** {@code NULL} or {@code (NULL)}. */
