@@ -1,6 +1,5 @@
 package io.arrowraft.sql.binlog.event;
 
-
 /** The type codes of events. They are not an enum, because a source can send further types. */
 public final class EventType {
   public static final int QUERY = 2;

@@ -1,6 +1,5 @@
 package io.arrowraft.sql.expression.mysql;
 
-
 import org.apache.spark.sql.catalyst.expressions.BoundReference;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.OuterReference;

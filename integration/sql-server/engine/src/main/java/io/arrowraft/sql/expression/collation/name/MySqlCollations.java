@@ -1,6 +1,5 @@
 package io.arrowraft.sql.expression.collation.name;
 
-
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.ddl.TableProperties;
 import io.arrowraft.sql.error.SqlError;
