@@ -11,6 +11,7 @@ import io.arrowraft.config.SettingSource;
 import io.arrowraft.embedded.ClusterConfig;
 import io.arrowraft.pd.settings.PdSettings;
 import io.arrowraft.server.settings.StoreSettings;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the examples of the configuration guide, and checks the templates. */
 class ConfigurationGuideTest {
-  private static final Path GUIDE = Path.of("../../docs/operations/configuration.md");
+  private static final Path GUIDE =
+      SourceTree.resolve("integration/docs/operations/configuration.md");
 
   @TempDir private Path directory;
 

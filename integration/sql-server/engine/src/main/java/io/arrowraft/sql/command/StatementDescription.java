@@ -6,7 +6,7 @@ import io.arrowraft.sql.parser.text.StatementRedaction;
 import java.util.function.Supplier;
 
 /**
- * Describes a statement for monitoring and logs. The texts are built only when they are read.
+ * Describes a statement for monitoring and logs. The strings are built only when they are read.
  *
  * @param processListText for {@code SHOW PROCESSLIST}; it has no passwords
  * @param digest for the statistics and the slow query log

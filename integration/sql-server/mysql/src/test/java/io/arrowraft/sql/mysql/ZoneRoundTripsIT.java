@@ -3,6 +3,7 @@ package io.arrowraft.sql.mysql;
 import static io.arrowraft.sql.mysql.MySqlFixture.run;
 import static io.arrowraft.testkit.Waiting.await;
 
+import io.arrowraft.testkit.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -31,7 +32,7 @@ class ZoneRoundTripsIT {
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration ROUND_TRIP = Duration.ofMillis(200);
   private static final int RUNS_MAX = 20;
-  private static final Path GUIDE = Path.of("../../docs/operations/zones.md");
+  private static final Path GUIDE = SourceTree.resolve("integration/docs/operations/zones.md");
 
   /** Statements in which {@code #} stands for a number that differs in every run. */
   private record Case(String name, String before, String measured, String after) {

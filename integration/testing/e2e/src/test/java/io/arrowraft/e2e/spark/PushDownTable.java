@@ -2,6 +2,7 @@ package io.arrowraft.e2e.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
  * down.
  */
 final class PushDownTable {
-  private static final Path PAGE = Path.of("../../docs/spark/queries.md");
+  private static final Path PAGE = SourceTree.resolve("integration/docs/spark/queries.md");
   private static final String HEAD =
       "| Query | Filtered columns | Columns filtered by join keys | Aggregated tables |\n"
           + "|---|---|---|---|\n";

@@ -2,6 +2,7 @@ package io.arrowraft.simulation.mutations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Checks that each mutation patch still applies and has a row in the mutation table. */
 class MutationsTest {
-  private static final Path ROOT = Path.of("../../..");
+  private static final Path ROOT = SourceTree.root();
   private static final Path MUTATIONS = Path.of("mutations");
 
   @TestFactory

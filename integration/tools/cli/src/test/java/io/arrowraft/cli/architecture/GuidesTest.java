@@ -2,6 +2,7 @@ package io.arrowraft.cli.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * exist.
  */
 class GuidesTest {
-  private static final Path ROOT = Path.of("../../..");
+  private static final Path ROOT = SourceTree.root();
   private static final Path GUIDES = ROOT.resolve("integration/docs");
   private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]+[A-Z]\\w*|[A-Z][a-z]+)`");
   private static final Pattern PATCH = Pattern.compile("`(\\d\\d-[a-z-]+)`");
@@ -77,7 +78,8 @@ class GuidesTest {
             ROOT,
             20,
             (file, attributes) ->
-                file.toString().endsWith(ending) && !file.toString().contains("/target/"))) {
+                file.toString().endsWith(ending)
+                    && !ROOT.relativize(file).toString().contains("/target/"))) {
       return files
           .map(file -> file.getFileName().toString())
           .map(name -> name.substring(0, name.length() - ending.length()))

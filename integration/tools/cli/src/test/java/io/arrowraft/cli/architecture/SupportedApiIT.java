@@ -14,6 +14,7 @@ import com.sun.source.util.TreePath;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the supported Java API small, documented and free of internal types. */
 class SupportedApiIT {
-  private static final Path ROOT = Path.of("../../..");
+  private static final Path ROOT = SourceTree.root();
   private static final List<String> PACKAGES =
       List.of(
           "io.arrowraft.client",

@@ -8,9 +8,9 @@ import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.testing.SqlFixture;
 import io.arrowraft.sql.testing.TestSession;
+import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.apache.spark.sql.catalyst.FunctionIdentifier;
 import org.apache.spark.sql.catalyst.analysis.FunctionRegistry;
@@ -214,7 +214,8 @@ class DialectRulesTest {
 
   @Test
   void listsEveryAddedFunctionInTheManual() throws IOException {
-    String manual = Files.readString(Path.of("../../docs/sql/mysql-differences.md"));
+    String manual =
+        Files.readString(SourceTree.resolve("integration/docs/sql/mysql-differences.md"));
     FunctionRegistry spark = DialectRules.of(Dialect.SPARK).functions();
     assertThat(list(DialectRules.of(Dialect.MYSQL).functions().listFunction()))
         .filteredOn(name -> !spark.functionExists(name))
