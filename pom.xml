@@ -23,6 +23,7 @@
     <module>integration/testing/testkit</module>
     <module>kv-cluster/base/keys</module>
     <module>kv-cluster/base/schema</module>
+    <module>kv-cluster/base/functions</module>
     <module>kv-cluster/base/runtime</module>
     <module>kv-cluster/base/config</module>
     <module>kv-cluster/base/rpc</module>
@@ -158,6 +159,7 @@
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-keys</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-functions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-rpc</artifactId><version>${project.version}</version></dependency>

@@ -131,6 +131,7 @@ nav:
       - HTTP API: reference/http-api.md
       - Metrics: reference/metrics.md
       - Error conditions: reference/errors.md
+      - Functions: reference/functions.md
       - Type mapping: reference/types.md
       - Limits: reference/limits.md
   - Project:

@@ -19,6 +19,7 @@
 
   <dependencies>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-schema</artifactId></dependency>
+    <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-functions</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><scope>provided</scope></dependency>
   </dependencies>

@@ -20,7 +20,7 @@
   <dependencies>
     <!-- Optional, because the jar contains it: applications must not inherit it. -->
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-spark-connector</artifactId><optional>true</optional></dependency>
-    <!-- Spark provides Arrow and SLF4J. Vectors of a relocated Arrow could not be passed to Spark. -->
+    <!-- Spark provides Arrow, Jackson and SLF4J. Vectors of a relocated Arrow could not be passed to Spark. -->
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-core</artifactId><scope>provided</scope></dependency>
@@ -43,7 +43,7 @@
         <artifactId>license-maven-plugin</artifactId>
         <configuration>
           <!-- The same groups as in the shade plugin's artifact set. -->
-          <includedGroups>io\.(grpc|perfmark|micrometer)|org\.(hdrhistogram|latencyutils)|com\.google\.(protobuf|api\.grpc|guava)</includedGroups>
+          <includedGroups>io\.(grpc|perfmark|micrometer)|org\.(hdrhistogram|latencyutils|jspecify)|com\.google\.(protobuf|api\.grpc|guava|re2j)</includedGroups>
         </configuration>
       </plugin>
       <plugin>
@@ -67,6 +67,9 @@
                   <include>com.google.protobuf:*</include>
                   <include>com.google.api.grpc:*</include>
                   <include>com.google.guava:*</include>
+                  <include>com.google.re2j:*</include>
+                  <!-- The function library reads @Nullable at run time. -->
+                  <include>org.jspecify:*</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -109,6 +112,7 @@
                 <relocation><pattern>io.arrowraft.catalog</pattern><shadedPattern>io.arrowraft.spark.shaded.catalog</shadedPattern></relocation>
                 <relocation><pattern>io.arrowraft.client</pattern><shadedPattern>io.arrowraft.spark.shaded.client</shadedPattern></relocation>
                 <relocation><pattern>io.arrowraft.coprocessor</pattern><shadedPattern>io.arrowraft.spark.shaded.coprocessor</shadedPattern></relocation>
+                <relocation><pattern>io.arrowraft.function</pattern><shadedPattern>io.arrowraft.spark.shaded.function</shadedPattern></relocation>
                 <relocation><pattern>io.arrowraft.keys</pattern><shadedPattern>io.arrowraft.spark.shaded.keys</shadedPattern></relocation>
                 <relocation><pattern>io.arrowraft.kv</pattern><shadedPattern>io.arrowraft.spark.shaded.kv</shadedPattern></relocation>
                 <relocation><pattern>io.arrowraft.pd</pattern><shadedPattern>io.arrowraft.spark.shaded.pd</shadedPattern></relocation>
@@ -121,12 +125,14 @@
                 <relocation><pattern>io.perfmark</pattern><shadedPattern>io.arrowraft.spark.shaded.perfmark</shadedPattern></relocation>
                 <relocation><pattern>io.micrometer</pattern><shadedPattern>io.arrowraft.spark.shaded.micrometer</shadedPattern></relocation>
                 <relocation><pattern>org.HdrHistogram</pattern><shadedPattern>io.arrowraft.spark.shaded.hdrhistogram</shadedPattern></relocation>
+                <relocation><pattern>org.jspecify</pattern><shadedPattern>io.arrowraft.spark.shaded.jspecify</shadedPattern></relocation>
                 <relocation><pattern>org.LatencyUtils</pattern><shadedPattern>io.arrowraft.spark.shaded.latencyutils</shadedPattern></relocation>
                 <!-- Not FlatBuffers or Gson, which Spark provides: the former is part of Arrow's API. -->
                 <relocation><pattern>com.google.common</pattern><shadedPattern>io.arrowraft.spark.shaded.google.common</shadedPattern></relocation>
                 <relocation><pattern>com.google.errorprone</pattern><shadedPattern>io.arrowraft.spark.shaded.google.errorprone</shadedPattern></relocation>
                 <relocation><pattern>com.google.j2objc</pattern><shadedPattern>io.arrowraft.spark.shaded.google.j2objc</shadedPattern></relocation>
                 <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.arrowraft.spark.shaded.google.protobuf</shadedPattern></relocation>
+                <relocation><pattern>com.google.re2j</pattern><shadedPattern>io.arrowraft.spark.shaded.google.re2j</shadedPattern></relocation>
                 <relocation><pattern>com.google.rpc</pattern><shadedPattern>io.arrowraft.spark.shaded.google.rpc</shadedPattern></relocation>
                 <relocation><pattern>com.google.thirdparty</pattern><shadedPattern>io.arrowraft.spark.shaded.google.thirdparty</shadedPattern></relocation>
               </relocations>

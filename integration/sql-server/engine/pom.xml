@@ -23,7 +23,6 @@
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-sql-parser</artifactId></dependency>
     <dependency><groupId>io.arrowraft</groupId><artifactId>arrowraft-config</artifactId></dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.binary.version}</artifactId></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

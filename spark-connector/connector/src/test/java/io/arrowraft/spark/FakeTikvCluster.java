@@ -57,6 +57,7 @@ import org.apache.arrow.vector.DateDayVector;
 import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.IntVector;
+import org.apache.arrow.vector.TimeStampMicroTZVector;
 import org.apache.arrow.vector.VarCharVector;
 
 /**
@@ -542,6 +543,7 @@ public final class FakeTikvCluster implements TikvCluster {
             case INTEGER -> new IntVector("c", allocator);
             case BIGINT -> new BigIntVector("c", allocator);
             case DATE -> new DateDayVector("c", allocator);
+            case TIMESTAMP -> new TimeStampMicroTZVector("c", allocator, "UTC");
             case STRING -> new VarCharVector("c", allocator);
             case DECIMAL -> {
               DataType.Decimal decimal = (DataType.Decimal) type;
@@ -566,6 +568,8 @@ public final class FakeTikvCluster implements TikvCluster {
         ints.setSafe(row, ((Long) value).intValue());
       } else if (vector instanceof BigIntVector longs) {
         longs.setSafe(row, (Long) value);
+      } else if (vector instanceof TimeStampMicroTZVector instants) {
+        instants.setSafe(row, (Long) value);
       } else if (vector instanceof DateDayVector days) {
         days.setSafe(row, ((Long) value).intValue());
       } else if (vector instanceof VarCharVector texts) {

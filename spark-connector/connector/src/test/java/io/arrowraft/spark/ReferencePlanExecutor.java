@@ -2,11 +2,16 @@ package io.arrowraft.spark;
 
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.function.CallEnvironment;
+import io.arrowraft.function.CallSignature;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.ValueCall;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
@@ -178,11 +183,26 @@ final class ReferencePlanExecutor {
     }
     Expression.Call call = (Expression.Call) expression;
     Object[] arguments = call.arguments().stream().map(argument -> value(argument, row)).toArray();
-    return apply(call, arguments);
+    return call.function() instanceof LibraryCallee callee
+        ? callLibrary(callee, call, arguments)
+        : apply(call, arguments);
+  }
+
+  private static Object callLibrary(
+      LibraryCallee callee, Expression.Call call, Object[] arguments) {
+    CallSignature signature =
+        CallSignature.of(call.arguments().stream().map(Expression::type).toList(), call.type());
+    Object[] values =
+        Arrays.stream(arguments)
+            .map(value -> value instanceof String text ? Text.of(text) : value)
+            .toArray();
+    Object result =
+        ValueCall.of(callee.name(), signature).evaluate(CallEnvironment.DETACHED, values);
+    return result instanceof Text ? result.toString() : result;
   }
 
   private static Object apply(Expression.Call call, Object[] arguments) {
-    switch (call.function()) {
+    switch (call.operator()) {
       case IS_NULL:
         return arguments[0] == null;
       case IS_NOT_NULL:
@@ -226,7 +246,7 @@ final class ReferencePlanExecutor {
   private static Object strict(Expression.Call call, Object[] arguments) {
     Object left = arguments[0];
     Object right = arguments.length > 1 ? arguments[1] : null;
-    return switch (call.function()) {
+    return switch (call.operator()) {
       case EQUAL -> compare(left, right) == 0;
       case NOT_EQUAL -> compare(left, right) != 0;
       case LESS -> compare(left, right) < 0;
@@ -240,14 +260,14 @@ final class ReferencePlanExecutor {
       case REMAINDER -> (Long) left % (Long) right;
       case CAST -> cast(left, call.type());
       case ADD, SUBTRACT, MULTIPLY -> arithmetic(call, left, right);
-      default -> throw new IllegalArgumentException("not in the oracle: " + call.function());
+      default -> throw new IllegalArgumentException("not in the oracle: " + call.operator());
     };
   }
 
   private static Object arithmetic(Expression.Call call, Object left, Object right) {
     if (left instanceof Long first) {
       long second = (Long) right;
-      return switch (call.function()) {
+      return switch (call.operator()) {
         case ADD -> Math.addExact(first, second);
         case SUBTRACT -> Math.subtractExact(first, second);
         default -> Math.multiplyExact(first, second);
@@ -256,7 +276,7 @@ final class ReferencePlanExecutor {
     BigDecimal first = (BigDecimal) left;
     BigDecimal second = (BigDecimal) right;
     BigDecimal result =
-        switch (call.function()) {
+        switch (call.operator()) {
           case ADD -> first.add(second);
           case SUBTRACT -> first.subtract(second);
           default -> first.multiply(second);

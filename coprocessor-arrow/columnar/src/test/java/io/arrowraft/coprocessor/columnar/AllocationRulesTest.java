@@ -6,7 +6,6 @@ import io.arrowraft.coprocessor.columnar.chunk.PackedColumn;
 import io.arrowraft.coprocessor.columnar.encoding.Encodings;
 import io.arrowraft.coprocessor.engine.CoprocessorExecutor;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
-import io.arrowraft.coprocessor.plan.function.RowFunction;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,9 +26,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks in the bytecode that the engine, the row functions and the chunk encodings allocate arrays
- * and buffers only through {@link HeapAllocator}. ArchUnit does not see array creation, so this
- * reads the output of {@code javap}.
+ * Checks in the bytecode that the engine and the chunk encodings allocate arrays and buffers only
+ * through {@link HeapAllocator}. ArchUnit does not see array creation, so this reads the output of
+ * {@code javap}. {@code FunctionLibraryTest} measures the allocations of functions.
  */
 class AllocationRulesTest {
   private static final Pattern MEMBER =
@@ -57,13 +56,13 @@ class AllocationRulesTest {
           "HeapAllocator.longs HeapAllocator.ints HeapAllocator.bytes HeapAllocator.resize",
           "reserved in the budget before the allocation",
           "BatchEncoder.reserve CompressedStringBlocks.unpack InList.longs InList.decimals"
-              + " InList.doubles InList.byteStrings VariantCast.json",
+              + " InList.doubles InList.byteStrings JsonStrings.setPrinted"
+              + " VectorArguments.copy VectorResult.set LiteralVectors.storedForm",
           "a constant of the plan, or an index of its columns",
-          "LiteralVectors.bytesOf Expressions.columnsOf Like.bytesOf Like.parse CaseTable.decode"
-              + " CaseTable.<init> ZoneRulesCodec.decode LambdaFunction.<init>"
-              + " CompleteGroupFilter.<init> CollationFunction.<init> BuildRowsCodec.decode",
-          "the size of a number, a digest or a time unit name",
-          "RowFunctionEvaluator.set HllRegister.hash DateTrunc.nameOf Envelope.begin Envelope.open",
+          "LiteralVectors.bytesOf Expressions.columnsOf"
+              + " CompleteGroupFilter.<init> BuildRowsCodec.decode",
+          "the size of a header",
+          "Envelope.begin Envelope.open",
           "one scalar of a stored variant",
           "VariantCast.string VariantCast.bool VariantNumbers.integer",
           "one key or index entry",
@@ -73,15 +72,12 @@ class AllocationRulesTest {
           "a number for each row of one chunk",
           "PackedKeys$Builder.build",
           "not called by a store",
-          "CaseTable.encode CaseTable.candidates ZoneRulesCodec.encode EncodedBatch.toByteArray"
-              + " BatchReader.of RowOrder.of");
+          "EncodedBatch.toByteArray" + " BatchReader.of RowOrder.of");
 
   @Test
   void onlyAllowlistedMethodsAllocateOutsideMemoryBudget() throws Exception {
     List<String> classes = new ArrayList<>();
-    for (Class<?> root :
-        List.of(
-            CoprocessorExecutor.class, RowFunction.class, PackedColumn.class, Encodings.class)) {
+    for (Class<?> root : List.of(CoprocessorExecutor.class, PackedColumn.class, Encodings.class)) {
       classes.addAll(classFilesBelow(root));
     }
     assertThat(allocatingMethods(classes))

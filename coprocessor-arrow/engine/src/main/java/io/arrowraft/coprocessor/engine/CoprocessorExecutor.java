@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.engine;
 
 import io.arrowraft.coprocessor.engine.cancellation.ExecutionCancelled;
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.join.JoinTable;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
@@ -14,9 +15,10 @@ import io.arrowraft.coprocessor.engine.scan.ScanOperator;
 import io.arrowraft.coprocessor.engine.source.EncodedRowBatch;
 import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.RowSource;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.ExecutionSummary;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.keys.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,7 @@ public final class CoprocessorExecutor implements AutoCloseable {
   private final BatchEncoder encoder;
   private final EncodedRowBatch raw;
   private final WorkMeter meter;
+  private final WarningLog warnings;
   private final MemoryBudget budget;
 
   // Whether buffered results were emitted while rows from the last source read were still
@@ -69,9 +72,10 @@ public final class CoprocessorExecutor implements AutoCloseable {
       Pipeline pipeline,
       BufferAllocator allocator,
       MemoryBudget budget,
-      WorkMeter meter,
+      ExpressionCompiler compiler,
       EncodedRowBatch raw) {
-    this.meter = meter;
+    this.meter = compiler.meter();
+    this.warnings = compiler.warnings();
     this.raw = raw;
     this.source = source;
     this.scan = pipeline.scan();
@@ -121,6 +125,8 @@ public final class CoprocessorExecutor implements AutoCloseable {
             limit, limits.totalBytesMax(), memory, Pipeline.canEmitPartialResults(request.plan()));
     try {
       WorkMeter meter = new WorkMeter(source::isCancelled);
+      ExpressionCompiler compiler =
+          new ExpressionCompiler(request.ansi(), budget, meter, new WarningLog());
       Pipeline pipeline =
           Pipeline.of(
               request,
@@ -130,10 +136,10 @@ public final class CoprocessorExecutor implements AutoCloseable {
                       : JoinTable.of(side, budget, meter),
               limits,
               budget,
-              meter);
+              compiler);
       EncodedRowBatch raw = new EncodedRowBatch(budget);
       BufferAllocator child = parent.newChildAllocator("coprocessor", 0, Long.MAX_VALUE);
-      return new CoprocessorExecutor(source, pipeline, child, budget, meter, raw);
+      return new CoprocessorExecutor(source, pipeline, child, budget, compiler, raw);
     } catch (RuntimeException failure) {
       budget.close();
       throw failure;
@@ -299,6 +305,11 @@ public final class CoprocessorExecutor implements AutoCloseable {
 
   public ExecutionOutcome outcome() {
     return outcome;
+  }
+
+  /** Returns the warnings since the previous call. */
+  public WarningLog.Contents takeWarnings() {
+    return warnings.drain();
   }
 
   /** Returns the execution statistics so far. */

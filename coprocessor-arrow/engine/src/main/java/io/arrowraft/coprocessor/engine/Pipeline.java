@@ -1,7 +1,6 @@
 package io.arrowraft.coprocessor.engine;
 
 import io.arrowraft.coprocessor.engine.aggregate.AggregateOperator;
-import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.expression.Expressions;
@@ -67,11 +66,10 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       Function<BuildSide, JoinTable> tables,
       ExecutionLimits limits,
       MemoryBudget budget,
-      WorkMeter meter) {
+      ExpressionCompiler compiler) {
     PlanValidator.validate(request);
     Plan plan = request.plan();
 
-    ExpressionCompiler compiler = new ExpressionCompiler(request.ansi(), budget, meter);
     List<Expression> conditions = new ArrayList<>();
     int above = 0;
     while (above < plan.steps().size()

@@ -14,6 +14,7 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.KeySet;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
@@ -111,30 +112,22 @@ class CancellationTest {
             "LIKE",
             1,
             text,
-            predicate(ScalarFunction.LIKE, NOTE, Literal.of("%" + pattern + "%"), Literal.of("!"))),
+            predicate(new LibraryCallee("like"), NOTE, Literal.of("%" + pattern + "%"))),
         of(
             "LIKE with _",
             1,
             text,
-            predicate(
-                ScalarFunction.LIKE,
-                NOTE,
-                Literal.of("%" + "_".repeat(2_000) + "b"),
-                Literal.of("!"))),
+            predicate(new LibraryCallee("like"), NOTE, Literal.of("%" + "_".repeat(2_000) + "b"))),
         of("CONTAINS", 1, text, predicate(ScalarFunction.CONTAINS, NOTE, Literal.of(pattern))),
-        of("LTRIM", 1, text, call(ScalarFunction.LTRIM, DataType.STRING, NOTE, others)),
-        of("RTRIM", 1, text, call(ScalarFunction.RTRIM, DataType.STRING, NOTE, others)),
+        of("LTRIM", 1, text, call("ltrim", DataType.STRING, NOTE, others)),
+        of("RTRIM", 1, text, call("rtrim", DataType.STRING, NOTE, others)),
+        of("TRANSLATE", 1, text, call("spark.translate", DataType.STRING, NOTE, others, others)),
+        of("LOWER", 1, "a" + "Σ".repeat(3_000), call("spark.lower", DataType.STRING, NOTE, sigmas)),
         of(
-            "TRANSLATE",
+            "GREATEST",
             1,
-            text,
-            call(ScalarFunction.TRANSLATE, DataType.STRING, NOTE, others, others)),
-        of(
-            "LOWER",
-            1,
-            "a" + "Σ".repeat(3_000),
-            call(ScalarFunction.LOWER, DataType.STRING, NOTE, sigmas)),
-        of("GREATEST", 1, LONG, new Call(ScalarFunction.GREATEST, notes, DataType.STRING)),
+            LONG,
+            new Call(new LibraryCallee("spark.greatest"), notes, DataType.STRING)),
         of("SAMPLE", 1, LONG, new Call(ScalarFunction.SAMPLE, notes, DataType.DOUBLE)),
         often("=", predicate(ScalarFunction.EQUAL, NOTE, NOTE)),
         often("<", predicate(ScalarFunction.LESS, NOTE, NOTE)),
@@ -143,8 +136,7 @@ class CancellationTest {
         often("STARTS_WITH", predicate(ScalarFunction.STARTS_WITH, NOTE, NOTE)),
         often(
             "CHAR_LENGTH",
-            predicate(
-                ScalarFunction.IS_NULL, call(ScalarFunction.CHAR_LENGTH, DataType.INTEGER, NOTE))),
+            predicate(ScalarFunction.IS_NULL, call("char_length", DataType.INTEGER, NOTE))),
         Arguments.of("GROUP BY", 1, LONG, new PlanStep.PartialAggregation(notes, List.of())),
         Arguments.of(
             "MAX",

@@ -29,6 +29,7 @@ class DecimalArithmeticTest {
     ScalarFunction.SUBTRACT,
     ScalarFunction.MULTIPLY,
     ScalarFunction.DIVIDE,
+    ScalarFunction.REMAINDER,
     ScalarFunction.LESS,
     ScalarFunction.EQUAL
   };
@@ -79,6 +80,7 @@ class DecimalArithmeticTest {
       expressions.add(
           Expression.call(function, type, Expression.column(0, left), Expression.column(1, right)));
     }
+    expressions.add(Expression.call(ScalarFunction.CAST, right, Expression.column(0, left)));
     Oracle oracle = new Oracle(false);
     List<List<Object>> expected = new ArrayList<>();
     for (List<Object> row : rows) {

@@ -2,7 +2,6 @@ package io.arrowraft.coprocessor.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;
@@ -12,6 +11,7 @@ import io.arrowraft.coprocessor.plan.PlanPrinter;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.SortKey;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.arrowraft.coprocessor.engine;
 
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * {@code Double}, {@code BigDecimal}, {@code String} or null.
  */
 public final class Oracle {
-  private static final MathContext DIGITS_38 = new MathContext(38, RoundingMode.HALF_UP);
+  private static final MathContext DIGITS_39 = new MathContext(39, RoundingMode.DOWN);
 
   private final boolean ansi;
 
@@ -38,14 +38,14 @@ public final class Oracle {
     }
     Expression.Call call = (Expression.Call) expression;
     List<Expression> arguments = call.arguments();
-    if (call.function().rowFunction().isPresent()) {
+    if (!call.isOperator()) {
       return OracleFunctions.apply(
           call,
           arguments.stream()
               .<Supplier<Object>>map(argument -> () -> evaluate(argument, row))
               .toList());
     }
-    switch (call.function()) {
+    switch (call.operator()) {
       case AND, OR -> {
         return logic(call, row);
       }
@@ -136,7 +136,7 @@ public final class Oracle {
   }
 
   private Object unary(Expression.Call call, Object a) {
-    return switch (call.function()) {
+    return switch (call.operator()) {
       case NOT -> !(Boolean) a;
       case NEGATE ->
           a instanceof Float f
@@ -148,7 +148,7 @@ public final class Oracle {
   }
 
   private Object binary(Expression.Call call, Object a, Object b) {
-    return switch (call.function()) {
+    return switch (call.operator()) {
       case EQUAL -> compare(a, b) == 0;
       case NOT_EQUAL -> compare(a, b) != 0;
       case LESS -> compare(a, b) < 0;
@@ -170,7 +170,7 @@ public final class Oracle {
     }
     if (a instanceof Float x) {
       float y = (Float) b;
-      return switch (call.function()) {
+      return switch (call.operator()) {
         case ADD -> x + y;
         case SUBTRACT -> x - y;
         case MULTIPLY -> x * y;
@@ -180,7 +180,7 @@ public final class Oracle {
     }
     double x = (Double) a;
     double y = (Double) b;
-    return switch (call.function()) {
+    return switch (call.operator()) {
       case ADD -> x + y;
       case SUBTRACT -> x - y;
       case MULTIPLY -> x * y;
@@ -199,23 +199,23 @@ public final class Oracle {
       return fail(EvaluationError.DIVIDE_BY_ZERO);
     }
     BigDecimal result =
-        switch (call.function()) {
+        switch (call.operator()) {
           case ADD -> x.add(y);
           case SUBTRACT -> x.subtract(y);
-          case MULTIPLY -> decimal ? x.multiply(y, DIGITS_38) : x.multiply(y);
-          case DIVIDE -> x.divide(y, 38, RoundingMode.HALF_UP);
+          case MULTIPLY -> decimal ? x.multiply(y, DIGITS_39) : x.multiply(y);
+          case DIVIDE -> x.divide(y, 39, RoundingMode.DOWN);
           default -> remainder(x, y);
         };
     return fit(result, call.type());
   }
 
   /**
-   * As in Spark, the remainder fails if the quotient has more than 38 digits, regardless of ANSI
+   * As in Spark, the remainder fails if the quotient has more than 39 digits, regardless of ANSI
    * mode.
    */
   private static BigDecimal remainder(BigDecimal x, BigDecimal y) {
     try {
-      return x.remainder(y, DIGITS_38);
+      return x.remainder(y, DIGITS_39);
     } catch (ArithmeticException e) {
       throw new EvaluationException(EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
     }

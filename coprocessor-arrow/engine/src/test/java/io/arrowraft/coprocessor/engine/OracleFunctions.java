@@ -5,13 +5,12 @@ import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.Expression;
-import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
@@ -19,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.temporal.IsoFields;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,15 +33,37 @@ final class OracleFunctions {
    * The functions that random plans use. The connector's tests compare these and all other
    * functions with Spark.
    */
-  static final Set<ScalarFunction> KNOWN =
-      EnumSet.range(ScalarFunction.COALESCE, ScalarFunction.YEAR_OF_WEEK);
+  static final List<String> KNOWN =
+      List.of(
+          "coalesce",
+          "spark.greatest",
+          "spark.least",
+          "abs",
+          "bitwise_and",
+          "bitwise_or",
+          "bitwise_xor",
+          "bitwise_not",
+          "char_length",
+          "bit_length",
+          "spark.substring",
+          "concat",
+          "spark.date_add",
+          "datediff",
+          "year",
+          "quarter",
+          "month",
+          "day",
+          "dayofyear",
+          "spark.day_of_week",
+          "weekofyear",
+          "spark.year_of_week");
 
   private OracleFunctions() {}
 
   /** Evaluates a call. Each argument is evaluated only if the function needs it. */
   static Object apply(Expression.Call call, List<Supplier<Object>> arguments) {
-    switch (call.function()) {
-      case COALESCE -> {
+    switch (call.function().toString()) {
+      case "coalesce" -> {
         for (Supplier<Object> argument : arguments) {
           Object value = argument.get();
           if (value != null) {
@@ -52,14 +72,14 @@ final class OracleFunctions {
         }
         return null;
       }
-      case CONCAT -> {
+      case "concat" -> {
         List<Object> values = arguments.stream().map(Supplier::get).toList();
         return values.contains(null) ? null : strict(call, values.toArray());
       }
-      case GREATEST -> {
+      case "spark.greatest" -> {
         return extreme(arguments, 1);
       }
-      case LEAST -> {
+      case "spark.least" -> {
         return extreme(arguments, -1);
       }
       default -> {
@@ -88,30 +108,40 @@ final class OracleFunctions {
 
   private static Object strict(Expression.Call call, Object[] values) {
     Object first = values[0];
-    return switch (call.function()) {
-      case ABS -> absolute(first, call.type());
-      case BITWISE_AND -> (Long) first & (Long) values[1];
-      case BITWISE_OR -> (Long) first | (Long) values[1];
-      case BITWISE_XOR -> (Long) first ^ (Long) values[1];
-      case BITWISE_NOT -> ~(Long) first;
-      case CHAR_LENGTH -> (long) ((String) first).codePointCount(0, ((String) first).length());
-      case BIT_LENGTH -> 8L * ((String) first).getBytes(StandardCharsets.UTF_8).length;
-      case CONCAT -> String.join("", List.of(values).toArray(String[]::new));
-      case SUBSTRING ->
+    if (call.arguments().get(0).type().equals(DataType.BINARY)) {
+      return onOneRow(call, values);
+    }
+    return switch (call.function().toString()) {
+      case "abs" -> absolute(first, call.type());
+      case "bitwise_and" -> (Long) first & (Long) values[1];
+      case "bitwise_or" -> (Long) first | (Long) values[1];
+      case "bitwise_xor" -> (Long) first ^ (Long) values[1];
+      case "bitwise_not" -> ~(Long) first;
+      case "char_length" -> (long) ((String) first).codePointCount(0, ((String) first).length());
+      case "bit_length" -> 8L * ((String) first).getBytes(StandardCharsets.UTF_8).length;
+      case "concat" -> String.join("", List.of(values).toArray(String[]::new));
+      case "spark.substring" ->
           substring(
               (String) first,
               (Long) values[1],
               values.length == 3 ? (Long) values[2] : Integer.MAX_VALUE);
-      case DATE_ADD -> (long) (int) ((Long) first + (Long) values[1]);
-      case DATE_DIFF -> (long) (int) ((Long) first - (Long) values[1]);
-      case YEAR, QUARTER, MONTH, DAY, DAY_OF_YEAR, DAY_OF_WEEK, WEEK, YEAR_OF_WEEK ->
+      case "spark.date_add" -> (long) (int) ((Long) first + (Long) values[1]);
+      case "datediff" -> (long) (int) ((Long) first - (Long) values[1]);
+      case "year",
+          "quarter",
+          "month",
+          "day",
+          "dayofyear",
+          "spark.day_of_week",
+          "weekofyear",
+          "spark.year_of_week" ->
           dateField(call, LocalDate.ofEpochDay((Long) first));
-      case UPPER -> ((String) first).toUpperCase(Locale.ROOT);
-      case LOWER -> ((String) first).toLowerCase(Locale.ROOT);
-      case TRIM, LTRIM, RTRIM ->
-          trim(call.function(), (String) first, values.length == 2 ? (String) values[1] : " ");
-      case TRANSLATE -> translate((String) first, (String) values[1], (String) values[2]);
-      case LIKE -> like((String) first, (String) values[1]);
+      case "spark.upper" -> ((String) first).toUpperCase(Locale.ROOT);
+      case "spark.lower" -> ((String) first).toLowerCase(Locale.ROOT);
+      case "trim", "ltrim", "rtrim" ->
+          trim(call, (String) first, values.length == 2 ? (String) values[1] : " ");
+      case "spark.translate" -> translate((String) first, (String) values[1], (String) values[2]);
+      case "like" -> like((String) first, (String) values[1]);
       default -> onOneRow(call, values);
     };
   }
@@ -146,31 +176,27 @@ final class OracleFunctions {
   }
 
   private static long dateField(Expression.Call call, LocalDate date) {
-    return switch (call.function()) {
-      case YEAR -> date.getYear();
-      case QUARTER -> (date.getMonthValue() + 2) / 3;
-      case MONTH -> date.getMonthValue();
-      case DAY -> date.getDayOfMonth();
-      case DAY_OF_YEAR -> date.getDayOfYear();
-      case DAY_OF_WEEK -> Math.floorMod(date.toEpochDay() + 3, 7) + 1;
-      case WEEK -> date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
-      case YEAR_OF_WEEK -> date.get(IsoFields.WEEK_BASED_YEAR);
+    return switch (call.function().toString()) {
+      case "year" -> date.getYear();
+      case "quarter" -> (date.getMonthValue() + 2) / 3;
+      case "month" -> date.getMonthValue();
+      case "day" -> date.getDayOfMonth();
+      case "dayofyear" -> date.getDayOfYear();
+      case "spark.day_of_week" -> Math.floorMod(date.toEpochDay() + 3, 7) + 1;
+      case "weekofyear" -> date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
+      case "spark.year_of_week" -> date.get(IsoFields.WEEK_BASED_YEAR);
       default -> throw new AssertionError(call.function());
     };
   }
 
-  private static String trim(ScalarFunction function, String text, String characters) {
+  private static String trim(Expression.Call call, String text, String characters) {
     Set<Integer> unwanted = characters.codePoints().boxed().collect(Collectors.toSet());
     int from = 0;
     int to = text.length();
-    while (function != ScalarFunction.RTRIM
-        && from < to
-        && unwanted.contains(text.codePointAt(from))) {
+    while (!call.calls("rtrim") && from < to && unwanted.contains(text.codePointAt(from))) {
       from = text.offsetByCodePoints(from, 1);
     }
-    while (function != ScalarFunction.LTRIM
-        && from < to
-        && unwanted.contains(text.codePointBefore(to))) {
+    while (!call.calls("ltrim") && from < to && unwanted.contains(text.codePointBefore(to))) {
       to = text.offsetByCodePoints(to, -1);
     }
     return text.substring(from, to);
@@ -225,7 +251,7 @@ final class OracleFunctions {
 
   /**
    * Evaluates a call with the engine's own kernel, on one row of constants. Comparing against this
-   * result checks only batching and buffer reuse; the plan module's tests check the function
+   * result checks only batching and buffer reuse; the function library's tests check the function
    * itself. BINARY values are represented as ISO 8859-1 strings.
    */
   static Object onOneRow(Expression.Call call, Object[] values) {

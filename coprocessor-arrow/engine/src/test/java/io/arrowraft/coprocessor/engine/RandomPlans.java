@@ -2,14 +2,15 @@ package io.arrowraft.coprocessor.engine;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.FunctionLibrary;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -190,17 +191,16 @@ public class RandomPlans {
   }
 
   private Expression rowFunction(DataType type, int depth) {
-    List<ScalarFunction> functions =
-        Arrays.stream(ScalarFunction.values()).filter(OracleFunctions.KNOWN::contains).toList();
+    List<String> functions = OracleFunctions.KNOWN;
     while (true) {
-      ScalarFunction function = functions.get(random.nextInt(functions.size()));
+      String function = functions.get(random.nextInt(functions.size()));
       List<DataType> arguments = new ArrayList<>();
       for (int i = random.nextInt(3); i >= 0; i--) {
         arguments.add(random.nextBoolean() ? type : type());
       }
-      if (function.rowFunction().orElseThrow().resultOf(arguments).equals(Optional.of(type))) {
+      if (FunctionLibrary.resultOf(function, arguments).equals(Optional.of(type))) {
         return new Expression.Call(
-            function,
+            new LibraryCallee(function),
             arguments.stream().map(argument -> expression(argument, depth - 1)).toList(),
             type);
       }

@@ -12,6 +12,7 @@ import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
@@ -72,14 +73,12 @@ class WorkingMemoryTest {
   }
 
   private static Expression concat(Expression... parts) {
-    return call(ScalarFunction.CONCAT, DataType.STRING, parts);
+    return call("concat", DataType.STRING, parts);
   }
 
   private static Plan totalLength(Plan input, Expression string) {
     return input
-        .then(
-            new PlanStep.Projection(
-                List.of(call(ScalarFunction.CHAR_LENGTH, DataType.INTEGER, string))))
+        .then(new PlanStep.Projection(List.of(call("char_length", DataType.INTEGER, string))))
         .then(
             new PlanStep.PartialAggregation(
                 List.of(), List.of(AggregateCall.sum(column(0, DataType.INTEGER)))));
@@ -119,7 +118,7 @@ class WorkingMemoryTest {
       table.add(id, "n".repeat(5_000));
     }
     Expression copies =
-        new Call(ScalarFunction.CONCAT, Collections.nCopies(100, NOTE), DataType.STRING);
+        new Call(new LibraryCallee("concat"), Collections.nCopies(100, NOTE), DataType.STRING);
     assertThat(run(totalLength(table.scan(), copies))).containsExactly(List.of(50_000_000L));
   }
 

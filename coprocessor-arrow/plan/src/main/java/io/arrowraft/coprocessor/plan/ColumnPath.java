@@ -1,5 +1,9 @@
 package io.arrowraft.coprocessor.plan;
 
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.json.JsonPath;
+import io.arrowraft.function.json.SparkJsonPath;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantPath;
@@ -62,6 +66,50 @@ public record ColumnPath(List<Integer> fieldIds, Extraction extraction) {
    */
   public record JsonText() implements Extraction {}
 
+  /** Returns the value at a path without wildcards within a VARIANT, by MySQL's rules. */
+  public record MySqlJsonValue(JsonPath path, Form form) implements Extraction {
+    /** The function that reads the value. Plans contain the names of the constants. */
+    public enum Form {
+      /** {@code doc->path}, a VARIANT. */
+      EXTRACTED,
+      /** {@code doc->>path}, a STRING. */
+      UNQUOTED,
+      /** {@code JSON_VALUE(doc, path)}, a STRING that is NULL for JSON's null. */
+      VALUE
+    }
+
+    /** Throws {@link EvaluationException} if the path has a wildcard or is too long. */
+    public MySqlJsonValue {
+      if (path.requireSingle().toString().length() > VariantPath.LENGTH_MAX) {
+        throw EvaluationError.INVALID_JSON_PATH.exception(
+            "The JSON path of a column can have at most %d characters.", VariantPath.LENGTH_MAX);
+      }
+    }
+
+    public DataType type() {
+      return form == Form.EXTRACTED ? DataType.VARIANT : DataType.STRING;
+    }
+
+    @Override
+    public String toString() {
+      return (form == Form.EXTRACTED ? "->'" : "->>'")
+          + path
+          + (form == Form.VALUE ? "' unless null" : "'");
+    }
+  }
+
+  /**
+   * Returns the STRING that Spark's {@code get_json_object} finds in the {@link JsonText}.
+   *
+   * @param digits the digits with which Spark prints floating-point numbers
+   */
+  public record SparkJsonValue(SparkJsonPath path, FloatingDigits digits) implements Extraction {
+    @Override
+    public String toString() {
+      return ":" + path;
+    }
+  }
+
   public ColumnPath {
     if (fieldIds.size() > DataType.DEPTH_MAX) {
       throw new PlanException(
@@ -92,9 +140,7 @@ public record ColumnPath(List<Integer> fieldIds, Extraction extraction) {
 
   /** Returns whether the path leads into a VARIANT. */
   public boolean entersVariant() {
-    return extraction instanceof VariantValue
-        || extraction instanceof VariantRemainder
-        || extraction instanceof JsonText;
+    return !(extraction instanceof Value || extraction instanceof Presence);
   }
 
   public boolean isWhole() {
@@ -115,6 +161,8 @@ public record ColumnPath(List<Integer> fieldIds, Extraction extraction) {
       text.append(':').append(rest.value().path()).append(" not ").append(rest.target().sql());
     } else if (extraction instanceof JsonText) {
       text.append(" as JSON");
+    } else if (entersVariant()) {
+      text.append(extraction);
     }
     return text.append(extraction instanceof Presence ? "?" : "").toString();
   }

@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.plan;
 
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.Variant;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Objects;
@@ -38,8 +39,8 @@ public sealed interface Expression {
    * A constant; empty for NULL. The value is in physical form: {@code Boolean}; {@code Long} for
    * integers, DATE (days since 1970-01-01), TIMESTAMP and TIMESTAMP_NTZ (microseconds since
    * 1970-01-01 00:00:00); {@code Float}; {@code Double}; {@code BigDecimal} of the type's scale;
-   * {@code String} for STRING and JSON; {@code Bytes} for BINARY. A nested or VARIANT constant can
-   * only be NULL.
+   * {@code String} for STRING and JSON; {@code Bytes} for BINARY; {@code Variant}. A nested
+   * constant can only be NULL.
    */
   record Literal(DataType type, Optional<Object> value) implements Expression {
     public Literal {
@@ -78,7 +79,8 @@ public sealed interface Expression {
         }
         case STRING, JSON -> value instanceof String;
         case BINARY -> value instanceof Bytes;
-        case ARRAY, MAP, STRUCT, VARIANT -> false;
+        case VARIANT -> value instanceof Variant;
+        case ARRAY, MAP, STRUCT -> false;
       };
     }
 
@@ -125,17 +127,53 @@ public sealed interface Expression {
             .map(c -> c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate((char) c) ? 2 : 3)
             .sum();
       }
+      if (held instanceof Variant variant) {
+        return variant.metadata().length + variant.value().length;
+      }
       return held instanceof Bytes bytes ? bytes.length() : 0;
     }
   }
 
   /** A call of a function or operator, with the result type assigned by the planner. */
-  record Call(ScalarFunction function, List<Expression> arguments, DataType type)
-      implements Expression {
+  record Call(Callee function, List<Expression> arguments, DataType type) implements Expression {
     public Call {
       Objects.requireNonNull(function, "function");
       arguments = List.copyOf(arguments);
       Objects.requireNonNull(type, "type");
+    }
+
+    public boolean isOperator() {
+      return function instanceof ScalarFunction;
+    }
+
+    /** Returns the callee of a call for which {@link #isOperator} is true. */
+    public ScalarFunction operator() {
+      return (ScalarFunction) function;
+    }
+
+    /** Returns whether this is a call of a library function with the given name. */
+    public boolean calls(String name) {
+      return function instanceof LibraryCallee callee && callee.name().equals(name);
+    }
+
+    /**
+     * Returns whether the call can raise an error or a warning of its own for some row. The engine
+     * reorders or skips only calls that cannot.
+     */
+    public boolean canFail(boolean ansi) {
+      return function instanceof LibraryCallee callee
+          ? callee
+              .resolve(arguments, type)
+              .filter(found -> found.canFail() || found.canWarn())
+              .isPresent()
+          : operator().canFail(ansi);
+    }
+
+    /** Like {@link #canFail}, but ignores warnings. */
+    public boolean canRaiseError(boolean ansi) {
+      return function instanceof LibraryCallee callee
+          ? callee.canRaiseError(arguments, type)
+          : operator().canFail(ansi);
     }
   }
 
@@ -143,12 +181,17 @@ public sealed interface Expression {
     return new ColumnReference(index, type);
   }
 
-  static Call call(ScalarFunction function, DataType type, Expression... arguments) {
+  /** Creates a call of a library function. */
+  static Call call(String function, DataType type, Expression... arguments) {
+    return call(new LibraryCallee(function), type, arguments);
+  }
+
+  static Call call(Callee function, DataType type, Expression... arguments) {
     return new Call(function, List.of(arguments), type);
   }
 
   /** Creates a call that returns BOOLEAN. */
-  static Call predicate(ScalarFunction function, Expression... arguments) {
+  static Call predicate(Callee function, Expression... arguments) {
     return new Call(function, List.of(arguments), DataType.BOOLEAN);
   }
 }

@@ -5,8 +5,12 @@ import io.arrowraft.coprocessor.plan.PlanException.Code;
 import io.arrowraft.coprocessor.plan.proto.Literal;
 import io.arrowraft.coprocessor.plan.proto.Type;
 import io.arrowraft.coprocessor.plan.proto.TypeKind;
+import io.arrowraft.coprocessor.plan.proto.VariantLiteral;
+import io.arrowraft.function.FunctionLibrary;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.Variant;
+import io.arrowraft.table.error.ValueException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -35,8 +39,13 @@ final class ExpressionCodec {
     } else if (expression instanceof Expression.Literal literal) {
       target.setLiteral(encodeLiteral(literal));
     } else if (expression instanceof Expression.Call call) {
-      var encoded = target.getCallBuilder().setOperator(call.function().code());
-      call.arguments().forEach(argument -> encoded.addArguments(encode(argument)));
+      var encoded = target.getCallBuilder();
+      if (call.function() instanceof LibraryCallee callee) {
+        encoded.setFunction(callee.name());
+      } else {
+        encoded.setOperator(call.operator().code());
+      }
+      ZoneArguments.withRules(call).forEach(argument -> encoded.addArguments(encode(argument)));
     }
     return target.build();
   }
@@ -58,7 +67,12 @@ final class ExpressionCodec {
               ByteString.copyFrom(((BigDecimal) value).unscaledValue().toByteArray()));
       case STRING, JSON -> target.setText((String) value);
       case BINARY -> target.setBinary(ByteString.copyFrom(((Bytes) value).toByteArray()));
-      case ARRAY, MAP, STRUCT, VARIANT ->
+      case VARIANT ->
+          target
+              .getVariantBuilder()
+              .setMetadata(ByteString.copyFrom(((Variant) value).metadata()))
+              .setValue(ByteString.copyFrom(((Variant) value).value()));
+      case ARRAY, MAP, STRUCT ->
           throw new IllegalArgumentException("Unsupported type: " + literal.type().kind());
     }
     return target.build();
@@ -151,7 +165,7 @@ final class ExpressionCodec {
       case LITERAL -> decodeLiteral(type, expression.getLiteral());
       case CALL ->
           new Expression.Call(
-              ScalarFunction.ofCode(expression.getCall().getOperator()),
+              decodeCallee(expression.getCall()),
               decodeAll(expression.getCall().getArgumentsList()),
               type);
       case FORM_NOT_SET ->
@@ -159,6 +173,17 @@ final class ExpressionCodec {
               Code.UNSUPPORTED_OPERATION,
               "The plan contains a kind of expression that this store does not support");
     };
+  }
+
+  private static Callee decodeCallee(io.arrowraft.coprocessor.plan.proto.Call call) {
+    if (!call.hasFunction()) {
+      return ScalarFunction.ofCode(call.getOperator());
+    }
+    if (!FunctionLibrary.contains(call.getFunction())) {
+      throw new PlanException(
+          Code.UNSUPPORTED_OPERATION, "Unknown function %.100s".formatted(call.getFunction()));
+    }
+    return new LibraryCallee(call.getFunction());
   }
 
   private static Expression.Literal decodeLiteral(DataType type, Literal literal) {
@@ -171,9 +196,18 @@ final class ExpressionCodec {
           case UNSCALED_DECIMAL -> Optional.of(decodeDecimal(type, literal.getUnscaledDecimal()));
           case TEXT -> Optional.of(literal.getText());
           case BINARY -> Optional.of(Bytes.copyOf(literal.getBinary().toByteArray()));
+          case VARIANT -> Optional.of(decodeVariant(literal.getVariant()));
           case VALUE_NOT_SET -> Optional.empty();
         };
     return new Expression.Literal(type, value);
+  }
+
+  private static Variant decodeVariant(VariantLiteral literal) {
+    try {
+      return Variant.of(literal.getMetadata().toByteArray(), literal.getValue().toByteArray());
+    } catch (ValueException invalid) {
+      throw new PlanException(Code.MALFORMED, "Invalid variant literal", invalid);
+    }
   }
 
   private static BigDecimal decodeDecimal(DataType type, ByteString unscaled) {

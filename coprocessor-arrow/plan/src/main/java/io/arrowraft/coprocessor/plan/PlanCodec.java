@@ -152,6 +152,10 @@ public final class PlanCodec {
       target.setPresence(true);
     } else if (path.extraction() instanceof ColumnPath.JsonText) {
       target.setJsonText(true);
+    } else if (path.extraction() instanceof ColumnPath.MySqlJsonValue value) {
+      target.setMysqlJson(VariantTargets.encodeJson(value));
+    } else if (path.extraction() instanceof ColumnPath.SparkJsonValue value) {
+      target.setSparkJson(VariantTargets.encodeJson(value));
     } else if (path.entersVariant()) {
       target.setVariant(VariantTargets.encode(path.extraction()));
     } else {
@@ -325,6 +329,8 @@ public final class PlanCodec {
           case VALUE -> new ColumnPath.Value();
           case PRESENCE -> new ColumnPath.Presence();
           case JSON_TEXT -> new ColumnPath.JsonText();
+          case MYSQL_JSON -> VariantTargets.decodeJson(path.getMysqlJson());
+          case SPARK_JSON -> VariantTargets.decodeJson(path.getSparkJson());
           case VARIANT -> VariantTargets.decode(path.getVariant());
           case EXTRACTION_NOT_SET ->
               throw new PlanException(

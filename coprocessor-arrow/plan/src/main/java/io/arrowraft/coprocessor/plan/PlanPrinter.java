@@ -189,7 +189,7 @@ public final class PlanPrinter {
   private static String call(Expression.Call call, Scope names) {
     List<Expression> arguments = call.arguments();
     String symbol = call.function().symbol();
-    return switch (call.function().notation()) {
+    return switch (call.isOperator() ? call.operator().notation() : ScalarFunction.Notation.CALL) {
       case INFIX -> "(" + join(arguments, names, " " + symbol + " ") + ")";
       case PREFIX -> symbol + print(arguments.get(0), names);
       case SUFFIX -> print(arguments.get(0), names) + " " + symbol;

@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.plan;
 
+import io.arrowraft.function.EvaluationError;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Objects;
 

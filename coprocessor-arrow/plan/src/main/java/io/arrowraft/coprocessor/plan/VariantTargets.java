@@ -1,10 +1,18 @@
 package io.arrowraft.coprocessor.plan;
 
 import io.arrowraft.coprocessor.plan.ColumnPath.Extraction;
+import io.arrowraft.coprocessor.plan.ColumnPath.MySqlJsonValue;
+import io.arrowraft.coprocessor.plan.ColumnPath.SparkJsonValue;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantRemainder;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
 import io.arrowraft.coprocessor.plan.PlanException.Code;
+import io.arrowraft.coprocessor.plan.proto.MySqlJsonStep;
+import io.arrowraft.coprocessor.plan.proto.SparkJsonStep;
 import io.arrowraft.coprocessor.plan.proto.VariantStep;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.json.JsonPath;
+import io.arrowraft.function.json.SparkJsonPath;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantException;
@@ -52,8 +60,10 @@ public final class VariantTargets {
     if (extraction instanceof VariantRemainder rest) {
       return isTarget(rest.target())
           && (type.equals(DataType.VARIANT) || type.equals(DataType.BOOLEAN));
+    } else if (extraction instanceof MySqlJsonValue value) {
+      return type.equals(value.type());
     }
-    return extraction instanceof ColumnPath.JsonText
+    return (extraction instanceof ColumnPath.JsonText || extraction instanceof SparkJsonValue)
         ? type.equals(DataType.STRING)
         : isTarget(type) || type.equals(DataType.VARIANT);
   }
@@ -83,14 +93,48 @@ public final class VariantTargets {
           new VariantValue(
               VariantPath.parse(step.getPath()),
               ZoneId.of(step.getTimeZone()),
-              step.getDigitsBeforeJava19()
-                  ? FloatingDigits.BEFORE_JAVA_19
-                  : FloatingDigits.SHORTEST);
+              digits(step.getDigitsBeforeJava19()));
     } catch (VariantException | DateTimeException e) {
       throw new PlanException(Code.INVALID, e.getMessage(), e);
     }
     return step.hasRemainderOf()
         ? new VariantRemainder(value, ExpressionCodec.decodeType(step.getRemainderOf()))
         : value;
+  }
+
+  static MySqlJsonStep encodeJson(MySqlJsonValue value) {
+    return MySqlJsonStep.newBuilder()
+        .setPath(value.path().toString())
+        .setForm(value.form().name())
+        .build();
+  }
+
+  static SparkJsonStep encodeJson(SparkJsonValue value) {
+    return SparkJsonStep.newBuilder()
+        .setPath(value.path().text())
+        .setDigitsBeforeJava19(value.digits() == FloatingDigits.BEFORE_JAVA_19)
+        .build();
+  }
+
+  static Extraction decodeJson(MySqlJsonStep step) {
+    try {
+      return new MySqlJsonValue(
+          JsonPath.of(Text.of(step.getPath())), MySqlJsonValue.Form.valueOf(step.getForm()));
+    } catch (EvaluationException | IllegalArgumentException e) {
+      throw new PlanException(Code.INVALID, e.getMessage(), e);
+    }
+  }
+
+  static Extraction decodeJson(SparkJsonStep step) {
+    try {
+      return new SparkJsonValue(
+          SparkJsonPath.of(Text.of(step.getPath())), digits(step.getDigitsBeforeJava19()));
+    } catch (EvaluationException e) {
+      throw new PlanException(Code.INVALID, e.getMessage(), e);
+    }
+  }
+
+  private static FloatingDigits digits(boolean beforeJava19) {
+    return beforeJava19 ? FloatingDigits.BEFORE_JAVA_19 : FloatingDigits.SHORTEST;
   }
 }

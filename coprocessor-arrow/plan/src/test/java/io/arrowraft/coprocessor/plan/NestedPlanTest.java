@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
 import io.arrowraft.coprocessor.plan.proto.TypeKind;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.json.JsonPath;
+import io.arrowraft.function.json.SparkJsonPath;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.variant.FloatingDigits;
@@ -45,6 +48,32 @@ class NestedPlanTest {
 
     assertThat(PlanCodec.decode(encode(plan)).plan()).isEqualTo(plan);
     assertThat(PlanPrinter.print(plan)).contains("#2.1 STRING, #2.1? BOOLEAN, #2.1.4 VARIANT");
+  }
+
+  @Test
+  void roundTripsJsonStepsAndRejectsWildcards() throws IOException {
+    var mysql =
+        new ColumnPath.MySqlJsonValue(
+            JsonPath.of(Text.of("$.\"a b\"[last]")), ColumnPath.MySqlJsonValue.Form.UNQUOTED);
+    var spark =
+        new ColumnPath.SparkJsonValue(
+            SparkJsonPath.of(Text.of("$['a'][0]")), FloatingDigits.BEFORE_JAVA_19);
+    Plan plan =
+        scan(
+            column(DataType.STRING, CITY.extracting(mysql)),
+            column(DataType.STRING, CITY.extracting(spark)));
+    assertThat(PlanCodec.decode(encode(plan)).plan()).isEqualTo(plan);
+
+    EncodedPlan.Builder encoded = EncodedPlan.parseFrom(encode(plan)).toBuilder();
+    encoded
+        .getNodesBuilder(0)
+        .getTableScanBuilder()
+        .getColumnsBuilder(0)
+        .getPathBuilder()
+        .getMysqlJsonBuilder()
+        .setPath("$.*");
+    assertThatThrownBy(() -> PlanCodec.decode(encoded.build().toByteArray()))
+        .isInstanceOf(PlanException.class);
   }
 
   @Test
@@ -122,7 +151,7 @@ class NestedPlanTest {
               new PlanStep.Selection(
                   List.of(Expression.predicate(ScalarFunction.EQUAL, value, value))),
               new PlanStep.Projection(
-                  List.of(Expression.call(ScalarFunction.GREATEST, type, value, value))),
+                  List.of(Expression.call("spark.greatest", type, value, value))),
               new PlanStep.Projection(
                   List.of(new Expression.PathReference(0, CITY, DataType.STRING, "a.city"))),
               new PlanStep.PartialAggregation(List.of(value), List.of()),

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.PlanException.Code;
 import io.arrowraft.coprocessor.plan.proto.EncodedPlan;
+import io.arrowraft.function.time.Zone;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
@@ -29,6 +30,18 @@ class PlanCodecTest {
 
   private static ScanColumn value(long id, DataType type) {
     return new ScanColumn(id, type, ColumnSource.VALUE, Optional.empty());
+  }
+
+  @Test
+  void encodingAddsTheRulesOfATimeZoneToItsName() {
+    Expression local =
+        Expression.call(
+            "at_zone",
+            DataType.TIMESTAMP_NTZ,
+            column(0, DataType.TIMESTAMP),
+            Literal.of("Europe/Berlin"));
+    String zone = ExpressionCodec.encode(local).getCall().getArguments(1).getLiteral().getText();
+    assertThat(zone).isEqualTo(Zone.withRules("Europe/Berlin")).hasSizeGreaterThan(100);
   }
 
   /** Returns a plan similar to TPC-H Q6, followed by a top-N and a limit. */

@@ -176,10 +176,7 @@ class PlanLimitsTest {
             predicate(ScalarFunction.IN, NUMBER, text),
             predicate(ScalarFunction.CONTAINS, text, NUMBER),
             predicate(
-                ScalarFunction.LIKE,
-                text,
-                call(ScalarFunction.CONCAT, DataType.STRING, text),
-                text),
+                new LibraryCallee("spark.rlike"), text, call("concat", DataType.STRING, text)),
             predicate(
                 ScalarFunction.IN_KEY_SET, NUMBER, Literal.of(DataType.BINARY, Bytes.ofHex("00"))),
             call(ScalarFunction.ADD, DataType.INTEGER, NUMBER, NUMBER),

@@ -1,7 +1,7 @@
 package io.arrowraft.coprocessor.read;
 
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.function.EvaluationError;
 import java.util.Optional;
 
 /** Thrown when a read fails and cannot continue. The code identifies the cause. */

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.read;
 
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.coprocessor.QueryTag;
@@ -12,6 +13,7 @@ import java.util.Objects;
  * A request to run a plan over key ranges at one timestamp.
  *
  * @param ranges ranges of plain keys, sorted and non-overlapping
+ * @param warnings receives the warnings of the plan's expressions
  */
 public record ReadRequest(
     PlanRequest plan,
@@ -19,7 +21,8 @@ public record ReadRequest(
     Timestamp timestamp,
     ReadLimits limits,
     ReplicaRouting routing,
-    QueryTag query) {
+    QueryTag query,
+    WarningLog warnings) {
   public ReadRequest {
     Objects.requireNonNull(plan, "plan");
     ranges = List.copyOf(ranges);
@@ -34,14 +37,14 @@ public record ReadRequest(
    */
   public ReadRequest(
       PlanRequest plan, List<KeyRange> ranges, Timestamp timestamp, ReadLimits limits) {
-    this(plan, ranges, timestamp, limits, ReplicaRouting.AUTO, QueryTag.NONE);
+    this(plan, ranges, timestamp, limits, ReplicaRouting.AUTO, QueryTag.NONE, new WarningLog());
   }
 
   public ReadRequest withRouting(ReplicaRouting other) {
-    return new ReadRequest(plan, ranges, timestamp, limits, other, query);
+    return new ReadRequest(plan, ranges, timestamp, limits, other, query, warnings);
   }
 
   public ReadRequest withQuery(QueryTag other) {
-    return new ReadRequest(plan, ranges, timestamp, limits, routing, other);
+    return new ReadRequest(plan, ranges, timestamp, limits, routing, other, warnings);
   }
 }

@@ -3,6 +3,9 @@ package io.arrowraft.coprocessor.read;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ReadFailedException.Code;
 import io.arrowraft.coprocessor.read.grpc.BatchFrame;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.Warning;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.coprocessor.CoprocessorCalls;
 import io.arrowraft.kv.coprocessor.CoprocessorCalls.Resumption;
@@ -44,6 +47,7 @@ final class RegionTableReader implements TableReader {
   private final CoprocessorCalls calls;
   private final RpcMethod<Request, BatchFrame> method;
   private final ReadLimits limits;
+  private final WarningLog warnings;
   private final TimeSource time;
   private final WaitStrategy waiting;
   private final BatchDecoder decoder;
@@ -79,6 +83,7 @@ final class RegionTableReader implements TableReader {
     this.method = method;
     this.buildSides = buildSides;
     this.limits = read.limits();
+    this.warnings = read.warnings();
     this.streams = Math.min(limits.streamsFirst(), limits.streamsMax());
     this.time = time;
     this.waiting = waiting;
@@ -237,10 +242,24 @@ final class RegionTableReader implements TableReader {
       counters.arrived(frame);
       calls.observeConfVer(region.target().region(), envelope.getPlanDetails().getConfVer());
       if (envelope.hasRange()) {
+        warnings.addAll(warningsOf(envelope));
         region.covered(Bytes.copyOf(envelope.getRange().getEnd().toByteArray()), deliverable);
         session.progressed();
       }
     }
+  }
+
+  private static WarningLog.Contents warningsOf(Response confirmation) {
+    return new WarningLog.Contents(
+        confirmation.getWarningsList().stream()
+            .map(
+                sent ->
+                    new Warning(
+                        EvaluationError.of(sent.getCondition())
+                            .orElse(EvaluationError.INVALID_VALUE),
+                        sent.getMessage()))
+            .toList(),
+        confirmation.getOmittedWarnings());
   }
 
   private void finished(RegionRead region) {

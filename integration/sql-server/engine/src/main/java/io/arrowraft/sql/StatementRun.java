@@ -183,6 +183,7 @@ final class StatementRun implements RowStream {
   /** {@code update} is null for a statement that returns rows. */
   private void succeed(UpdateResult update) {
     closeRows();
+    statement.session().warnAll(statement.warnings().drain());
     statement.succeed();
     statement.trace().onResult(returnedRows, update == null ? 0 : update.affectedRows());
     if (!statement.isDetached()) {
@@ -203,6 +204,7 @@ final class StatementRun implements RowStream {
     } catch (RuntimeException | Error secondary) {
       thrown.addSuppressed(secondary);
     }
+    statement.session().warnAll(statement.warnings().drain());
     try {
       return statement.undo(thrown);
     } catch (RuntimeException | Error secondary) {

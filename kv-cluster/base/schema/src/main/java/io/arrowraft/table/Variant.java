@@ -50,6 +50,11 @@ public final class Variant {
     return checked(() -> validated(metadata.clone(), value.clone()));
   }
 
+  /** Internal: takes ownership of the bytes of a valid variant, without checking them. */
+  public static Variant wrap(byte[] metadata, byte[] value) {
+    return new Variant(metadata, value);
+  }
+
   /** Takes ownership of the bytes of a stored variant. */
   static Variant stored(byte[] metadata, byte[] value) {
     try {
@@ -160,7 +165,8 @@ public final class Variant {
     };
   }
 
-  private VariantReader reader() {
+  /** Internal: returns a reader whose top-level value is at position 0. */
+  public VariantReader reader() {
     return VariantReader.of(metadata, value);
   }
 

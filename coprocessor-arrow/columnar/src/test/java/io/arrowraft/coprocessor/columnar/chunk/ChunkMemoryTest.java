@@ -63,10 +63,7 @@ class ChunkMemoryTest {
     }
     Expression padded =
         call(
-            ScalarFunction.CONCAT,
-            DataType.STRING,
-            column(1, DataType.STRING),
-            Literal.of("x".repeat(100_000)));
+            "concat", DataType.STRING, column(1, DataType.STRING), Literal.of("x".repeat(100_000)));
     Plan plan =
         table
             .scan()

@@ -12,7 +12,6 @@ import io.arrowraft.coprocessor.engine.source.ColumnReader;
 import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.source.RowSource;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
@@ -22,6 +21,7 @@ import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.coprocessor.plan.SortKey;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
@@ -120,7 +120,7 @@ class ChunkScanTest {
 
   @Example
   void raisesErrorOfDictionaryEntryOnlyIfRowWithThatEntryPassesEarlierConditions() {
-    Expression length = Expression.call(ScalarFunction.CHAR_LENGTH, DataType.INTEGER, FLAG);
+    Expression length = Expression.call("char_length", DataType.INTEGER, FLAG);
     Expression failsIfEmpty =
         is(Expression.call(ScalarFunction.REMAINDER, DataType.INTEGER, length, length), 0);
     Expression notEmpty = Expression.predicate(ScalarFunction.NOT_EQUAL, FLAG, Literal.of(""));

@@ -11,17 +11,18 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.KeySet;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.coprocessor.plan.SortKey;
-import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
-import io.arrowraft.coprocessor.plan.function.text.CaseTable;
-import io.arrowraft.coprocessor.plan.function.time.ZoneRulesCodec;
+import io.arrowraft.function.FunctionLibrary;
+import io.arrowraft.function.hash.HllRegister;
+import io.arrowraft.function.text.CaseTable;
+import io.arrowraft.function.time.Zone;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.nio.charset.StandardCharsets;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -50,12 +51,85 @@ final class ExtremePlans extends RandomPlans {
   private static final Literal TO_LOWER =
       binary(CaseTable.encode(text -> text.toLowerCase(Locale.ROOT)));
   private static final Literal COLLATION = Literal.of("utf8mb4_0900_as_cs");
-  private static final Literal ZONE =
-      binary(ZoneRulesCodec.encode(ZoneId.of("America/Sao_Paulo").getRules()));
+  private static final Literal ZONE = Literal.of(Zone.withRules("America/Sao_Paulo"));
+
+  /**
+   * The library functions that plans call. {@code FunctionLibraryTest} passes extreme values to
+   * all.
+   */
+  static final List<String> FUNCTIONS =
+      List.of(
+          "coalesce",
+          "spark.greatest",
+          "spark.least",
+          "abs",
+          "bitwise_and",
+          "bitwise_or",
+          "bitwise_xor",
+          "bitwise_not",
+          "char_length",
+          "bit_length",
+          "spark.substring",
+          "concat",
+          "spark.date_add",
+          "datediff",
+          "year",
+          "quarter",
+          "month",
+          "day",
+          "dayofyear",
+          "spark.day_of_week",
+          "weekofyear",
+          "spark.year_of_week",
+          "spark.trunc",
+          "hour",
+          "minute",
+          "second",
+          "date",
+          "midnight",
+          "at_zone",
+          "null_if_zero",
+          "start_of_year",
+          "spark.upper",
+          "spark.lower",
+          "trim",
+          "ltrim",
+          "rtrim",
+          "spark.lpad",
+          "spark.rpad",
+          "spark.overlay",
+          "spark.translate",
+          "like",
+          "text_of",
+          "binary",
+          "sort_key",
+          "fold",
+          "spark.floor",
+          "spark.ceil",
+          "sign",
+          "sqrt",
+          "exp",
+          "power",
+          "ln",
+          "log2",
+          "log10",
+          "spark.log",
+          "asin",
+          "acos",
+          "atan",
+          "atan2",
+          "spark.atanh",
+          "degrees",
+          "radians",
+          "spark.width_bucket",
+          "md5",
+          "sha1",
+          "sha2",
+          "crc32",
+          "hll_register");
 
   /** The argument types of each row function, indexed by result type and function. */
-  private static final Map<DataType, Map<ScalarFunction, List<List<DataType>>>> SIGNATURES =
-      signatures();
+  private static final Map<DataType, Map<String, List<List<DataType>>>> SIGNATURES = signatures();
 
   /**
    * Remaining bytes available for generating long strings. The budget is first used for the table's
@@ -69,25 +143,23 @@ final class ExtremePlans extends RandomPlans {
     super(seed);
   }
 
-  private static Literal binary(Bytes bytes) {
-    return Literal.of(DataType.BINARY, bytes);
+  private static Literal binary(byte[] bytes) {
+    return Literal.of(DataType.BINARY, Bytes.wrap(bytes));
   }
 
-  private static Map<DataType, Map<ScalarFunction, List<List<DataType>>>> signatures() {
+  private static Map<DataType, Map<String, List<List<DataType>>>> signatures() {
     List<DataType> few =
         List.of(DataType.STRING, DataType.INTEGER, DataType.DOUBLE, DataType.BIGINT);
     List<DataType> all =
         Stream.concat(TYPES.stream().distinct(), Stream.of(DataType.BINARY, DataType.TIMESTAMP_NTZ))
             .toList();
-    Map<DataType, Map<ScalarFunction, List<List<DataType>>>> found = new HashMap<>();
+    Map<DataType, Map<String, List<List<DataType>>>> found = new HashMap<>();
     for (List<DataType> arguments :
         Stream.of(tuples(all, 1), tuples(all, 2), tuples(few, 3), tuples(few, 4))
             .flatMap(List::stream)
             .toList()) {
-      for (ScalarFunction function : ScalarFunction.values()) {
-        function
-            .rowFunction()
-            .flatMap(rule -> rule.resultOf(arguments))
+      for (String function : FUNCTIONS) {
+        FunctionLibrary.resultOf(function, arguments)
             .ifPresent(
                 type ->
                     found
@@ -164,13 +236,10 @@ final class ExtremePlans extends RandomPlans {
   public Expression expression(DataType type, int depth) {
     if (type.equals(DataType.BINARY)) {
       Expression text = expression(DataType.STRING, Math.max(0, depth - 1));
-      return oneIn(3)
-          ? call(ScalarFunction.SORT_KEY, type, text, COLLATION)
-          : call(ScalarFunction.BYTES_OF, type, text);
+      return oneIn(3) ? call("sort_key", type, text, COLLATION) : call("binary", type, text);
     }
     if (depth > 0 && type.equals(DataType.STRING) && oneIn(4)) {
-      return call(
-          ScalarFunction.CONCAT, type, expression(type, depth - 1), expression(type, depth - 1));
+      return call("concat", type, expression(type, depth - 1), expression(type, depth - 1));
     }
     if (depth > 0 && oneIn(60)) {
       Expression isRare =
@@ -197,18 +266,23 @@ final class ExtremePlans extends RandomPlans {
   }
 
   private Expression function(DataType type, int depth) {
-    ScalarFunction function = anyOf(List.copyOf(SIGNATURES.get(type).keySet()));
+    String function = anyOf(List.copyOf(SIGNATURES.get(type).keySet()));
     List<Expression> arguments = new ArrayList<>();
     anyOf(SIGNATURES.get(type).get(function))
         .forEach(each -> arguments.add(expression(each, depth - 1)));
+    if (arguments.size() == 1) {
+      return call(function, type, arguments.get(0));
+    }
     switch (function) {
-      case UPPER -> arguments.set(1, TO_UPPER);
-      case SORT_KEY, FOLD -> arguments.set(1, COLLATION);
-      case LOWER -> arguments.set(1, TO_LOWER);
-      case AT_ZONE -> arguments.set(1, ZONE);
-      case LPAD, RPAD -> arguments.set(1, Literal.of(DataType.INTEGER, size(10) - 3L));
-      case HLL_REGISTER -> arguments.set(1, Literal.of(1 + random().nextInt(HllRegister.BITS_MAX)));
-      case LIKE -> {
+      case "spark.upper" -> arguments.set(1, TO_UPPER);
+      case "sort_key", "fold" -> arguments.set(1, COLLATION);
+      case "spark.lower" -> arguments.set(1, TO_LOWER);
+      case "at_zone" -> arguments.set(1, ZONE);
+      case "spark.lpad", "spark.rpad" ->
+          arguments.set(1, Literal.of(DataType.INTEGER, size(10) - 3L));
+      case "hll_register" ->
+          arguments.set(1, Literal.of(1 + random().nextInt(HllRegister.BITS_MAX)));
+      case "like" -> {
         List<String> wildcards = List.of("%", "%", "_", "");
         arguments.set(
             1,
@@ -217,11 +291,10 @@ final class ExtremePlans extends RandomPlans {
                     + (oneIn(2) ? "a" : string(size(12)))
                     + anyOf(wildcards)
                     + anyOf(wildcards)));
-        arguments.set(2, Literal.of("!"));
       }
       default -> {}
     }
-    return new Call(function, arguments, type);
+    return new Call(new LibraryCallee(function), arguments, type);
   }
 
   /**
@@ -233,13 +306,13 @@ final class ExtremePlans extends RandomPlans {
       for (int level = 0; level < 90; level++) {
         inner =
             call(
-                type.equals(DataType.STRING) ? ScalarFunction.CONCAT : ScalarFunction.COALESCE,
+                type.equals(DataType.STRING) ? "concat" : "coalesce",
                 type,
                 inner,
                 expression(type, 0));
       }
     } else if (type.equals(DataType.STRING) && oneIn(8)) {
-      return new Call(ScalarFunction.CONCAT, Collections.nCopies(size(11), NOTE), type);
+      return new Call(new LibraryCallee("concat"), Collections.nCopies(size(11), NOTE), type);
     } else if (type.equals(DataType.BOOLEAN) && oneIn(15)) {
       DataType of = anyOf(List.of(DataType.BIGINT, DataType.STRING, TYPES.get(5)));
       return new Call(
@@ -283,8 +356,7 @@ final class ExtremePlans extends RandomPlans {
               : replacing(plan, column, extreme(TYPES.get(column)));
     }
     for (int i = oneIn(12) ? random().nextInt(27) : 0; i > 0; i--) {
-      plan =
-          replacing(plan, STRING_COLUMN, call(ScalarFunction.CONCAT, DataType.STRING, NOTE, NOTE));
+      plan = replacing(plan, STRING_COLUMN, call("concat", DataType.STRING, NOTE, NOTE));
     }
     return switch (random().nextInt(8)) {
       case 0, 1 ->
@@ -335,7 +407,7 @@ final class ExtremePlans extends RandomPlans {
     }
     List<Expression> columns = columns(plan.columns());
     Expression padded =
-        call(ScalarFunction.CONCAT, DataType.STRING, Literal.of(string(size(17))), Literal.of("x"));
+        call("concat", DataType.STRING, Literal.of(string(size(17))), Literal.of("x"));
     columns.set(
         0,
         call(
@@ -360,7 +432,7 @@ final class ExtremePlans extends RandomPlans {
               function,
               Optional.of(
                   call(
-                      ScalarFunction.HLL_REGISTER,
+                      "hll_register",
                       DataType.INTEGER,
                       extreme(type()),
                       Literal.of(oneIn(4) ? 14 : 5))),

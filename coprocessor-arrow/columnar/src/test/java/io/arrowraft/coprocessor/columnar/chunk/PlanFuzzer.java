@@ -15,18 +15,21 @@ import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.source.EncodedRowBatch;
 import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.RowSource;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
+import io.arrowraft.coprocessor.plan.Callee;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import java.util.EnumSet;
+import io.arrowraft.function.EvaluationException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -59,7 +62,7 @@ final class PlanFuzzer {
     CANCELLED
   }
 
-  private final EnumSet<ScalarFunction> compared = EnumSet.noneOf(ScalarFunction.class);
+  private final Set<Callee> compared = new HashSet<>();
 
   private PlanFuzzer() {}
 
@@ -102,7 +105,9 @@ final class PlanFuzzer {
     if (plans >= PLANS_FOR_COVERAGE) {
       assertThat(outcomes).containsOnlyKeys(PlanOutcome.values());
       assertThat(outcomes.get(PlanOutcome.SAME_RESULT)).isGreaterThan(plans / 2);
-      assertThat(EnumSet.complementOf(fuzzer.compared)).as("functions never compared").isEmpty();
+      assertThat(fuzzer.compared)
+          .contains(ScalarFunction.values())
+          .containsAll(ExtremePlans.FUNCTIONS.stream().map(LibraryCallee::new).toList());
     }
   }
 

@@ -7,7 +7,7 @@ import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.SortKey;
-import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
+import io.arrowraft.function.hash.HllRegister;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

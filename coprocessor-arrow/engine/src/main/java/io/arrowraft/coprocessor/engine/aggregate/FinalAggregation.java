@@ -7,9 +7,9 @@ import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
 import io.arrowraft.coprocessor.engine.vector.BufferedRows;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.function.EvaluationException;
 import java.util.List;
 
 /** Aggregates all its input, and returns each group as one row. It never emits partial results. */

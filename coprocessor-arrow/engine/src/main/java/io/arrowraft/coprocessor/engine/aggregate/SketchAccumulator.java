@@ -4,7 +4,7 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
+import io.arrowraft.function.hash.HllRegister;
 
 /**
  * Accumulator for HLL_SKETCH. Each group's register array grows on demand to cover the highest

@@ -1,9 +1,9 @@
 package io.arrowraft.coprocessor.engine.aggregate;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
-import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.function.number.Int128;
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
 

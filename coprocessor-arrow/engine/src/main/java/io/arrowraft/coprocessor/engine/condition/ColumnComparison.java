@@ -35,7 +35,7 @@ record ColumnComparison(int column, Vector constant, boolean below, boolean equa
         || !(call.arguments().get(mirrored ? 0 : 1) instanceof Literal literal)) {
       return Optional.empty();
     }
-    ScalarFunction function = call.function();
+    ScalarFunction function = call.operator();
     int up = mirrored ? -1 : 1;
     return literal
         .value()

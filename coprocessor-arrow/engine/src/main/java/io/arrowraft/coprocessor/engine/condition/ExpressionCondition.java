@@ -93,7 +93,7 @@ final class ExpressionCondition implements ScanCondition {
     LongVector result = (LongVector) evaluator.evaluate(entries);
     entryPasses = memory.resize(entryPasses, entries.count);
     System.arraycopy(result.values, 0, entryPasses, 0, entries.count);
-    return !result.hasErrors;
+    return !result.hasErrors && !result.hasWarnings;
   }
 
   private int passingCodes(long[] codes, int count, int[] kept) {

@@ -38,10 +38,10 @@ interface ZoneMap {
     if (call.function() == ScalarFunction.AND || call.function() == ScalarFunction.OR) {
       return ofLogic(call, memory);
     }
-    if (!(call.arguments().get(0) instanceof ColumnReference column)) {
+    if (!call.isOperator() || !(call.arguments().get(0) instanceof ColumnReference column)) {
       return UNDECIDED;
     }
-    return switch (call.function()) {
+    return switch (call.operator()) {
       case IS_NULL -> byNulls(column.index(), ZoneMapResult.ALL, ZoneMapResult.NONE);
       case IS_NOT_NULL -> byNulls(column.index(), ZoneMapResult.NONE, ZoneMapResult.ALL);
       case IN -> ofList(column, call.arguments().subList(1, call.arguments().size()), memory);

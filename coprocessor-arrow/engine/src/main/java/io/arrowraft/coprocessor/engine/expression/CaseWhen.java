@@ -42,8 +42,7 @@ final class CaseWhen implements Evaluator {
     int i = 0;
     for (; i + 1 < parts.length; i += 2) {
       LongVector condition = (LongVector) parts[i];
-      if (condition.errorAt(row) != 0) {
-        result.markError(row, Vector.codeOf(condition.errorAt(row)));
+      if (!StrictOperands.inherit(result, condition, row)) {
         return;
       }
       if (!condition.isNull(row) && condition.values[row] != 0) {

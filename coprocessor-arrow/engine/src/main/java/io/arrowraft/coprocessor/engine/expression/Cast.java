@@ -2,14 +2,14 @@ package io.arrowraft.coprocessor.engine.expression;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
-import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.number.Int128;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
-import java.math.BigInteger;
+import java.math.RoundingMode;
 
 /**
  * Evaluates numeric casts. An out-of-range value is an error in ANSI mode. Otherwise it wraps
@@ -22,6 +22,7 @@ final class Cast implements Evaluator {
   private final int scale;
   private final boolean ansi;
   private final Vector result;
+  private final Int128 number = new Int128();
 
   Cast(Evaluator argument, DataType from, DataType to, boolean ansi, HeapAllocator memory) {
 
@@ -61,8 +62,12 @@ final class Cast implements Evaluator {
     } else {
       LongVector decimals = (LongVector) value;
       for (int i = 0; i < count; i++) {
-        var exact = Int128.toBigDecimal(decimals.values[i], decimals.highAt(i), scale);
-        out.values[i] = single ? exact.floatValue() : exact.doubleValue();
+        long low = decimals.values[i];
+        long high = decimals.highAt(i);
+        out.values[i] =
+            single
+                ? Int128.toBigDecimal(low, high, scale).floatValue()
+                : Int128.toDouble(low, high, scale);
       }
     }
   }
@@ -88,28 +93,25 @@ final class Cast implements Evaluator {
       return;
     }
     for (int i = 0; i < count; i++) {
-      if (StrictOperands.needsValue(out, i)) {
-        DecimalArithmetic.setRounded(
-            out, type, i, Int128.toBigDecimal(value.values[i], value.highAt(i), scale), ansi, code);
-      } else {
-        out.set(i, 0);
+      number.set(value.values[i], value.highAt(i));
+      if (number.rescale(scale, type.scale(), RoundingMode.HALF_UP)
+          && number.fitsPrecision(type.precision())) {
+        out.set(i, number.low(), number.high());
+      } else if (StrictOperands.needsValue(out, i)) {
+        DecimalArithmetic.markFailure(out, i, ansi, code);
       }
     }
     out.narrowIfPossible(count);
   }
 
   private void toInteger(LongVector value, LongVector out, int count) {
-    if (!value.wide && scale <= 18) {
-      long divisor = Int128.power(scale);
-      for (int i = 0; i < count; i++) {
-        out.values[i] = value.values[i] / divisor;
-      }
+    if (!value.wide && scale == 0) {
+      System.arraycopy(value.values, 0, out.values, 0, count);
     } else {
       for (int i = 0; i < count; i++) {
-        BigInteger whole =
-            Int128.toBigDecimal(value.values[i], value.highAt(i), scale).toBigInteger();
-        out.values[i] = whole.longValue();
-        if (whole.bitLength() >= Long.SIZE && ansi && StrictOperands.needsValue(out, i)) {
+        number.set(value.values[i], value.highAt(i)).rescale(scale, 0, RoundingMode.DOWN);
+        out.values[i] = number.low();
+        if (!number.fitsLong() && ansi && StrictOperands.needsValue(out, i)) {
           out.markError(i, EvaluationError.CAST_OVERFLOW);
         }
       }

@@ -4,11 +4,11 @@ import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
-import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.number.Int128;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 
@@ -183,10 +183,9 @@ final class Comparison implements Evaluator {
     result.reset(count);
     compare(a, b, count);
     for (int i = 0; i < count; i++) {
-      int error = a.errorAt(i) != 0 ? a.errorAt(i) : b.errorAt(i);
-      if (error != 0) {
-        result.markError(i, Vector.codeOf(error));
-      } else if (a.isNull(i) || b.isNull(i)) {
+      if (StrictOperands.inherit(result, a, i)
+          && StrictOperands.inherit(result, b, i)
+          && (a.isNull(i) || b.isNull(i))) {
         result.values[i] = a.isNull(i) && b.isNull(i) ? 1 : 0;
       }
     }

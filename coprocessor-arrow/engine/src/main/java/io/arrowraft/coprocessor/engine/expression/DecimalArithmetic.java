@@ -1,15 +1,14 @@
 package io.arrowraft.coprocessor.engine.expression;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
-import io.arrowraft.coprocessor.engine.vector.Int128;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.number.Int128;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
@@ -17,14 +16,15 @@ import java.math.RoundingMode;
  * Evaluates {@code + - * / %} on decimals and integers, with the result type given by the plan.
  *
  * <p>If the bit width of a batch's largest values shows that no intermediate result can exceed 64
- * bits, the batch is computed with longs. Otherwise, sums and products that need no rounding are
- * computed in 128 bits. All other cases use {@link BigDecimal} and round as Spark's {@code Decimal}
- * does: a product to 38 digits, a quotient to 38 fractional digits, and then to the result scale,
- * with halves rounded away from zero.
+ * bits, the batch is computed with longs. Otherwise, each row is computed with {@link Int128}, and
+ * with {@link BigDecimal} only if an intermediate result exceeds 128 bits. As in Spark, the exact
+ * result is rounded once, with halves away from zero.
  */
 final class DecimalArithmetic implements Evaluator {
-  private static final MathContext CONTEXT =
-      new MathContext(DataType.DECIMAL_PRECISION_MAX, RoundingMode.HALF_UP);
+  /** Spark fails if the integer quotient of a remainder has more digits, in any mode. */
+  private static final MathContext QUOTIENT_DIGITS =
+      new MathContext(DataType.DECIMAL_PRECISION_MAX + 1, RoundingMode.DOWN);
+
   private static final int LONG_BITS = 62;
 
   private final ScalarFunction function;
@@ -35,6 +35,10 @@ final class DecimalArithmetic implements Evaluator {
   private final DataType.Decimal type;
   private final boolean ansi;
   private final LongVector result;
+
+  // The operands of the current row. The first one receives the result.
+  private final Int128 value = new Int128();
+  private final Int128 operand = new Int128();
 
   DecimalArithmetic(
       ScalarFunction function,
@@ -62,7 +66,7 @@ final class DecimalArithmetic implements Evaluator {
     LongVector a = (LongVector) left.evaluate(batch);
     LongVector b = (LongVector) right.evaluate(batch);
     StrictOperands.begin(function, result, a, b, count);
-    if (!computeNarrow(a, b, count) && !computeWide(a, b, count)) {
+    if (!computeNarrow(a, b, count)) {
       for (int i = 0; i < count; i++) {
         if (StrictOperands.needsValue(result, i)) {
           computeRow(a, b, i);
@@ -102,6 +106,7 @@ final class DecimalArithmetic implements Evaluator {
     return switch (function) {
       case ADD, SUBTRACT -> addNarrow(a.values, b.values, aBits, bBits, count);
       case MULTIPLY -> multiplyNarrow(a.values, b.values, aBits, bBits, count);
+      case DIVIDE -> divideNarrow(a.values, b.values, aBits, bBits, count);
       default -> false;
     };
   }
@@ -154,66 +159,27 @@ final class DecimalArithmetic implements Evaluator {
     return true;
   }
 
-  /**
-   * Computes sums and products in 128 bits. Returns false if the operation is not one of these or
-   * needs rescaling.
-   */
-  private boolean computeWide(LongVector a, LongVector b, int count) {
-    if (function == ScalarFunction.MULTIPLY) {
-      if (a.wide || b.wide || type.scale() != leftScale + rightScale) {
-        return false;
-      }
-    } else if ((function != ScalarFunction.ADD && function != ScalarFunction.SUBTRACT)
-        || leftScale != rightScale
-        || type.scale() != leftScale) {
+  private boolean divideNarrow(long[] x, long[] y, int xBits, int yBits, int count) {
+    int exponent = quotientExponent();
+    if (exponent < 0 || !scalable(xBits, exponent) || yBits > LONG_BITS) {
       return false;
     }
-    BigInteger limit = Int128.bigPower(type.precision());
-    long limitLow = limit.longValue();
-    long limitHigh = limit.shiftRight(Long.SIZE).longValue();
+    long factor = Int128.power(exponent);
+    long[] out = result.values;
     for (int i = 0; i < count; i++) {
-      if (!StrictOperands.needsValue(result, i)) {
-        result.set(i, 0);
-        continue;
-      }
-      long x = a.values[i];
-      long y = b.values[i];
-      long low;
-      long high;
-      if (function == ScalarFunction.MULTIPLY) {
-        low = x * y;
-        high = Math.multiplyHigh(x, y);
-      } else {
-        long xHigh = a.highAt(i);
-        long yHigh = b.highAt(i);
-        if (function == ScalarFunction.ADD) {
-          low = x + y;
-          high = xHigh + yHigh + (Long.compareUnsigned(low, x) < 0 ? 1 : 0);
-        } else {
-          low = x - y;
-          high = xHigh - yHigh - (Long.compareUnsigned(x, y) < 0 ? 1 : 0);
-        }
-      }
-      // The range check also detects 128-bit overflow: a sum is at most 2 * 10^38, so its
-      // magnitude still exceeds 10^38 after wrapping.
-      if (!within(low, high, limitLow, limitHigh)) {
-        result.set(i, 0);
-        markFailure(result, i, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
-      } else {
-        result.set(i, low, high);
+      if (y[i] != 0) {
+        out[i] = Int128.divideHalfUp(x[i] * factor * Long.signum(y[i]), Math.abs(y[i]));
+      } else if (StrictOperands.needsValue(result, i)) {
+        markFailure(result, i, ansi, EvaluationError.DIVIDE_BY_ZERO);
       }
     }
-    result.narrowIfPossible(count);
+    rescaleNarrow(out, type.scale(), xBits + bitsOf(exponent) + 1, count);
     return true;
   }
 
-  /** Returns whether the absolute value is below the limit. */
-  private static boolean within(long low, long high, long limitLow, long limitHigh) {
-    if (high >= 0) {
-      return Int128.compare(low, high, limitLow, limitHigh) < 0;
-    }
-    long opposite = -low;
-    return Int128.compare(opposite, ~high + (low == 0 ? 1 : 0), limitLow, limitHigh) < 0;
+  /** Returns the power of ten that gives a quotient of unscaled values the scale of the result. */
+  private int quotientExponent() {
+    return type.scale() - leftScale + rightScale;
   }
 
   private void rescaleNarrow(long[] out, int scale, int bits, int count) {
@@ -259,48 +225,65 @@ final class DecimalArithmetic implements Evaluator {
   }
 
   private void computeRow(LongVector a, LongVector b, int row) {
+    value.set(a.values[row], a.highAt(row));
+    operand.set(b.values[row], b.highAt(row));
+    if (operand.isZero()
+        && (function == ScalarFunction.DIVIDE || function == ScalarFunction.REMAINDER)) {
+      markFailure(result, row, ansi, function.zeroDivisorError());
+    } else if (!computeIn128Bits()) {
+      computeBeyond128Bits(a, b, row);
+    } else if (value.fitsPrecision(type.precision())) {
+      result.set(row, value.low(), value.high());
+    } else {
+      markFailure(result, row, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
+    }
+  }
+
+  /** Returns false if an intermediate result does not fit. */
+  private boolean computeIn128Bits() {
+    if (function == ScalarFunction.DIVIDE) {
+      return value.divide(operand, quotientExponent(), RoundingMode.HALF_UP);
+    } else if (function == ScalarFunction.MULTIPLY) {
+      return value.multiply(operand) && roundFrom(leftScale + rightScale);
+    }
+    int scale = Math.max(leftScale, rightScale);
+    if (!value.scaleUp(scale - leftScale) || !operand.scaleUp(scale - rightScale)) {
+      return false;
+    } else if (function == ScalarFunction.REMAINDER) {
+      value.remainder(operand);
+      return roundFrom(scale);
+    } else if (function == ScalarFunction.SUBTRACT) {
+      operand.negate();
+    }
+    return value.add(operand) && roundFrom(scale);
+  }
+
+  private boolean roundFrom(int scale) {
+    return value.rescale(scale, type.scale(), RoundingMode.HALF_UP);
+  }
+
+  private void computeBeyond128Bits(LongVector a, LongVector b, int row) {
     BigDecimal x = Int128.toBigDecimal(a.values[row], a.highAt(row), leftScale);
     BigDecimal y = Int128.toBigDecimal(b.values[row], b.highAt(row), rightScale);
-    if (y.signum() == 0
-        && (function == ScalarFunction.DIVIDE || function == ScalarFunction.REMAINDER)) {
-      markFailure(result, row, ansi, EvaluationError.ofZeroDivisor(function));
-      return;
-    }
-    BigDecimal value;
+    BigDecimal exact;
     try {
-      value =
+      exact =
           switch (function) {
             case ADD -> x.add(y);
             case SUBTRACT -> x.subtract(y);
-            case MULTIPLY -> x.multiply(y, CONTEXT);
-            case DIVIDE -> x.divide(y, DataType.DECIMAL_PRECISION_MAX, RoundingMode.HALF_UP);
-            default -> x.remainder(y, CONTEXT);
+            case MULTIPLY -> x.multiply(y);
+            case DIVIDE -> x.divide(y, type.scale(), RoundingMode.HALF_UP);
+            default -> x.remainder(y, QUOTIENT_DIGITS);
           };
-    } catch (ArithmeticException e) {
-      // A remainder whose integer quotient has more than 38 digits; Spark fails as well.
+    } catch (ArithmeticException longQuotient) {
       result.markError(row, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
       return;
     }
-    setRounded(result, type, row, value, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
-  }
-
-  /**
-   * Sets a row to the value rounded to the type's scale. If the value exceeds the type's precision,
-   * the row becomes an error if {@code error} is set, and NULL otherwise.
-   */
-  static void setRounded(
-      LongVector vector,
-      DataType.Decimal type,
-      int row,
-      BigDecimal value,
-      boolean error,
-      EvaluationError code) {
-    BigDecimal rounded = value.setScale(type.scale(), RoundingMode.HALF_UP);
-    if (rounded.precision() > type.precision()) {
-      vector.set(row, 0);
-      markFailure(vector, row, error, code);
+    BigDecimal rounded = exact.setScale(type.scale(), RoundingMode.HALF_UP);
+    if (rounded.precision() <= type.precision()) {
+      result.setBig(row, rounded.unscaledValue());
     } else {
-      vector.setBig(row, rounded.unscaledValue());
+      markFailure(result, row, ansi, EvaluationError.NUMERIC_VALUE_OUT_OF_RANGE);
     }
   }
 }

@@ -4,7 +4,6 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.table.DataType;
 
@@ -69,7 +68,7 @@ final class DoubleArithmetic implements Evaluator {
     for (int i = 0; i < count; i++) {
       if (divisors[i] == 0 && StrictOperands.needsValue(result, i)) {
         if (ansi) {
-          result.markError(i, EvaluationError.ofZeroDivisor(function));
+          result.markError(i, function.zeroDivisorError());
         } else {
           result.markNull(i);
         }

@@ -6,6 +6,7 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 import java.math.BigDecimal;
@@ -20,15 +21,21 @@ public final class ExpressionCompiler {
   private final boolean ansi;
   private final HeapAllocator memory;
   private final WorkMeter meter;
-  private final ScratchArray scratch;
+  private final WarningLog warnings;
 
   private final Optional<CommonSubexpressions> common;
 
+  /** Creates a compiler for expressions whose warnings are not reported. */
   public ExpressionCompiler(boolean ansi, HeapAllocator memory, WorkMeter meter) {
+    this(ansi, memory, meter, new WarningLog());
+  }
+
+  public ExpressionCompiler(
+      boolean ansi, HeapAllocator memory, WorkMeter meter, WarningLog warnings) {
+    this.warnings = warnings;
     this.ansi = ansi;
     this.memory = memory;
     this.meter = meter;
-    scratch = new ScratchArray(memory);
     common = Optional.empty();
   }
 
@@ -36,7 +43,7 @@ public final class ExpressionCompiler {
     ansi = parent.ansi;
     memory = parent.memory;
     meter = parent.meter;
-    scratch = parent.scratch;
+    warnings = parent.warnings;
     common = Optional.of(calls);
   }
 
@@ -47,6 +54,10 @@ public final class ExpressionCompiler {
 
   public WorkMeter meter() {
     return meter;
+  }
+
+  public WarningLog warnings() {
+    return warnings;
   }
 
   /**
@@ -76,7 +87,10 @@ public final class ExpressionCompiler {
 
   private Evaluator compileCall(Expression.Call call) {
     List<Expression> arguments = call.arguments();
-    return switch (call.function()) {
+    if (!call.isOperator()) {
+      return new RowFunctionEvaluator(call, compileAll(arguments), this);
+    }
+    return switch (call.operator()) {
       case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, NULL_SAFE_EQUAL ->
           compileComparison(call);
       case AND -> new Logic(compileAll(arguments), true, memory);
@@ -94,9 +108,8 @@ public final class ExpressionCompiler {
       case CAST -> compileCast(arguments.get(0), call.type());
       case STARTS_WITH, ENDS_WITH, CONTAINS ->
           new StringMatch(
-              call.function(), compile(arguments.get(0)), compile(arguments.get(1)), memory, meter);
+              call.operator(), compile(arguments.get(0)), compile(arguments.get(1)), memory, meter);
       case IF, CASE_WHEN -> new CaseWhen(compileAll(arguments), call.type(), memory);
-      default -> new RowFunctionEvaluator(call, compileAll(arguments), memory, meter, scratch);
     };
   }
 
@@ -104,7 +117,7 @@ public final class ExpressionCompiler {
     Expression left = call.arguments().get(0);
     Expression right = call.arguments().get(1);
     return new Comparison(
-        call.function(),
+        call.operator(),
         compile(left),
         compile(right),
         scaleOf(left.type()),
@@ -116,20 +129,20 @@ public final class ExpressionCompiler {
   private Evaluator compileArithmetic(Expression.Call call) {
     Expression left = call.arguments().get(0);
     Expression right = call.arguments().get(1);
-    if (call.function() == ScalarFunction.ADD || call.function() == ScalarFunction.SUBTRACT) {
+    if (call.operator() == ScalarFunction.ADD || call.operator() == ScalarFunction.SUBTRACT) {
       left = scaledUp(left, scaleOf(right.type()));
       right = scaledUp(right, scaleOf(left.type()));
     }
     Evaluator a = compile(left);
     Evaluator b = compile(right);
     if (call.type().isFloating()) {
-      return new DoubleArithmetic(call.function(), a, b, call.type(), ansi, memory);
+      return new DoubleArithmetic(call.operator(), a, b, call.type(), ansi, memory);
     }
     if (call.type().isInteger()) {
-      return new IntegerArithmetic(call.function(), a, b, call.type(), ansi, memory);
+      return new IntegerArithmetic(call.operator(), a, b, call.type(), ansi, memory);
     }
     return new DecimalArithmetic(
-        call.function(),
+        call.operator(),
         a,
         b,
         scaleOf(left.type()),

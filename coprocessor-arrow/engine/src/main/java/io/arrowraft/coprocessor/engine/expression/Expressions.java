@@ -30,7 +30,7 @@ public final class Expressions {
    */
   public static boolean canFail(Expression expression) {
     return expression instanceof Call call
-        && (call.function().canFail(/* ansi= */ true)
+        && (call.canFail(/* ansi= */ true)
             || call.arguments().stream().anyMatch(Expressions::canFail));
   }
 }

@@ -4,8 +4,8 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.EvaluationError;
 import io.arrowraft.table.DataType;
 
 /**
@@ -120,11 +120,6 @@ final class IntegerArithmetic implements Evaluator {
       case INTEGER -> 32;
       default -> 0;
     };
-  }
-
-  static boolean fits(long value, DataType type) {
-    int shift = unusedBits(type);
-    return value << shift >> shift == value;
   }
 
   /**

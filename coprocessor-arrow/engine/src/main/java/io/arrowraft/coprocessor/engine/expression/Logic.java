@@ -33,7 +33,11 @@ final class Logic implements Evaluator {
     }
     for (Evaluator argument : arguments) {
       LongVector next = (LongVector) argument.evaluate(batch);
-      if (next.hasNulls || next.hasErrors || result.hasNulls || result.hasErrors) {
+      if (next.hasNulls
+          || next.hasErrors
+          || next.hasWarnings
+          || result.hasNulls
+          || result.hasErrors) {
         combineWithNullsAndErrors(next, count);
       } else if (decisive == 0) {
         for (int i = 0; i < count; i++) {
@@ -52,11 +56,8 @@ final class Logic implements Evaluator {
     boolean anyNull = false;
     for (int i = 0; i < count; i++) {
       boolean decided = !result.nulls[i] && result.values[i] == decisive;
-      if (result.errorAt(i) == 0 && !decided) {
-        if (next.errorAt(i) != 0) {
-          result.nulls[i] = false;
-          result.markError(i, Vector.codeOf(next.errorAt(i)));
-        } else if (next.isNull(i)) {
+      if (result.errorAt(i) == 0 && !decided && StrictOperands.inherit(result, next, i)) {
+        if (next.isNull(i)) {
           result.markNull(i);
         } else if (next.values[i] == decisive) {
           result.nulls[i] = false;
@@ -88,9 +89,7 @@ final class Logic implements Evaluator {
       result.reset(batch.count);
       for (int i = 0; i < batch.count; i++) {
         result.values[i] = value.nulls[i] == wanted ? 1 : 0;
-        if (value.errorAt(i) != 0) {
-          result.markError(i, Vector.codeOf(value.errorAt(i)));
-        }
+        StrictOperands.inherit(result, value, i);
       }
       return result;
     };

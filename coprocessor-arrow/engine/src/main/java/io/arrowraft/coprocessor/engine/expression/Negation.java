@@ -5,7 +5,7 @@ import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.function.EvaluationError;
 import io.arrowraft.table.DataType;
 
 /** Evaluates unary minus. It overflows only for the minimum value of an integer type. */

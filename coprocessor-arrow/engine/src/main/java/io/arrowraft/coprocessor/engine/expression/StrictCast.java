@@ -3,7 +3,7 @@ package io.arrowraft.coprocessor.engine.expression;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.function.EvaluationError;
 import io.arrowraft.table.DataType;
 
 /** Returns values that were extracted from variants, and marks the failed casts as errors. */

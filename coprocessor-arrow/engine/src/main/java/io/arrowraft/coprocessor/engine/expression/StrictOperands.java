@@ -13,6 +13,7 @@ final class StrictOperands {
   /**
    * Resets {@code result} and marks the rows that are NULL or have an error because of an argument.
    */
+  @SuppressWarnings("ReferenceEquality") // a unary operator passes its operand twice
   static void begin(Vector result, Vector left, Vector right, int count) {
     result.reset(count);
     if (left.hasNulls || right.hasNulls) {
@@ -22,18 +23,23 @@ final class StrictOperands {
         result.hasNulls |= isNull;
       }
     }
-    if (left.hasErrors || right.hasErrors) {
+    if (left.hasErrors || right.hasErrors || left.hasWarnings || right.hasWarnings) {
       for (int i = 0; i < count; i++) {
-        int error = left.errorAt(i);
-        if (error == 0 && !left.isNull(i)) {
-          error = right.errorAt(i);
-        }
-        if (error != 0) {
-          result.nulls[i] = false;
-          result.markError(i, Vector.codeOf(error));
+        if (inherit(result, left, i) && !left.isNull(i) && right != left) {
+          inherit(result, right, i);
         }
       }
     }
+  }
+
+  /** Passes the warnings and the error of an operand's row on. Returns false if it has an error. */
+  static boolean inherit(Vector result, Vector operand, int row) {
+    result.addWarnings(row, operand, row);
+    if (operand.errorAt(row) == 0) {
+      return true;
+    }
+    result.copyError(row, operand, row);
+    return false;
   }
 
   /**

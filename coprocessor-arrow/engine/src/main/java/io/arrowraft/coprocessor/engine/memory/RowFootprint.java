@@ -7,10 +7,9 @@ import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.PlanStep;
-import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.TableScan;
-import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
+import io.arrowraft.function.hash.HllRegister;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
 import java.util.HashMap;
@@ -29,6 +28,9 @@ import java.util.Map;
 public final class RowFootprint {
   /** A sort key has up to three weights of two bytes for each ASCII character. */
   private static final int SORT_KEY_GROWTH = 6;
+
+  /** The assumed number of repetitions, or length of a padding, that is not a constant. */
+  private static final int UNKNOWN_COUNT = 1 << 14;
 
   /** Target working memory per batch. */
   private static final long BATCH_BYTES = 4 << 20;
@@ -179,10 +181,7 @@ public final class RowFootprint {
     } else if (expression instanceof Call call) {
       // A string result is about as long as all its arguments, so it counts as one more copy of
       // them.
-      double ofArguments =
-          isString
-              ? (count + 1) * (call.function() == ScalarFunction.SORT_KEY ? SORT_KEY_GROWTH : 1)
-              : 0;
+      double ofArguments = isString ? (count + 1) * growth(call) : 0;
       fixedBytes += ofArguments * addedBytes(call);
       add(call.arguments().get(0), ofArguments + searchCost(call), copies);
       if (!hasLookupTable(call)) {
@@ -195,10 +194,24 @@ public final class RowFootprint {
     return type.isByteString() || !type.isScalar();
   }
 
+  /** Returns the bytes of a string result for each byte of the arguments. */
+  private static double growth(Call call) {
+    return switch (call.function().symbol()) {
+      case "SORT_KEY" -> SORT_KEY_GROWTH;
+      case "HEX" -> 2;
+      case "EXPORT_SET" -> Long.SIZE;
+      case "REPEAT" -> Math.max(1, constantOf(call.arguments().get(1), UNKNOWN_COUNT));
+      default -> 1;
+    };
+  }
+
   private static long addedBytes(Call call) {
-    return call.function() == ScalarFunction.LPAD || call.function() == ScalarFunction.RPAD
-        ? Math.max(0, constantOf(call.arguments().get(1), 0))
-        : SHORT_STRING_BYTES;
+    return switch (call.function().symbol()) {
+      case "LPAD", "RPAD", "RESIZE" ->
+          Math.max(0, constantOf(call.arguments().get(1), UNKNOWN_COUNT));
+      case "REPEAT" -> 0;
+      default -> SHORT_STRING_BYTES;
+    };
   }
 
   /**
@@ -206,8 +219,8 @@ public final class RowFootprint {
    * the second.
    */
   private static double searchCost(Call call) {
-    return switch (call.function()) {
-      case LIKE, CONTAINS, TRANSLATE, TRIM, LTRIM, RTRIM ->
+    return switch (call.function().symbol()) {
+      case "LIKE", "CONTAINS", "TRANSLATE", "TRIM", "LTRIM", "RTRIM" ->
           call.arguments().size() > 1 && call.arguments().get(1) instanceof Literal pattern
               ? READ * pattern.stringBytes()
               : 0;
@@ -220,8 +233,8 @@ public final class RowFootprint {
    * read in full for each row.
    */
   private static boolean hasLookupTable(Call call) {
-    return switch (call.function()) {
-      case IN, IN_KEY_SET, UPPER, LOWER, AT_ZONE -> true;
+    return switch (call.function().symbol()) {
+      case "IN", "UPPER", "LOWER", "AT_ZONE" -> true;
       default -> false;
     };
   }
@@ -232,7 +245,7 @@ public final class RowFootprint {
    */
   private static long sketchBytes(Expression register) {
     return 1L
-        << (register instanceof Call call && call.function() == ScalarFunction.HLL_REGISTER
+        << (register instanceof Call call && call.function().symbol().equals("HLL_REGISTER")
             ? constantOf(call.arguments().get(1), HllRegister.BITS_MAX)
             : HllRegister.BITS_MAX);
   }

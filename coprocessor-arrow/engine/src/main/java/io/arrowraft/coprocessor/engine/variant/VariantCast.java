@@ -9,7 +9,6 @@ import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
 import io.arrowraft.table.CastStrings;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.variant.FloatingDigits;
-import io.arrowraft.table.variant.UnsupportedVariantException;
 import io.arrowraft.table.variant.VariantKind;
 import io.arrowraft.table.variant.VariantPrinter;
 import io.arrowraft.table.variant.VariantReader;
@@ -17,29 +16,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.Locale;
-import java.util.function.IntFunction;
 
 /** Casts the values of a variant to one type, by the rules of Spark's {@code VariantGet.cast}. */
 final class VariantCast {
-  /** The length of JSON for which memory is reserved first. */
-  private static final int JSON_CHARACTERS_FIRST = 1 << 10;
-
-  /** Maximum length of an object or array as a string. Field names can repeat without limit. */
-  private static final int JSON_CHARACTERS_MAX = 1 << 26;
-
-  /** The heap bytes for a character in a growing builder, in its string and in UTF-8. */
-  private static final long BYTES_PER_CHARACTER = 4 + 2 + 3;
-
   private final VariantReader reader;
   private final DataType target;
   private final ZoneId zone;
   private final FloatingDigits digits;
-  private final HeapAllocator memory;
+  private final JsonStrings json;
   private final VariantNumbers numbers;
   private final IsoTimes times;
 
   VariantCast(VariantReader reader, DataType target, VariantValue value, HeapAllocator memory) {
-    this.memory = memory;
+    this.json = new JsonStrings(reader, memory);
     this.reader = reader;
     this.target = target;
     this.zone = value.zone();
@@ -78,37 +67,14 @@ final class VariantCast {
       case STRING, BINARY ->
           vector.set(row, buffer, reader.bytesStart(at), reader.end(at) - reader.bytesStart(at));
       case OBJECT, ARRAY ->
-          json(limit -> VariantPrinter.json(reader, at, zone, digits, limit), vector, row);
+          json.setPrinted(
+              limit -> VariantPrinter.json(reader, at, zone, digits, limit), vector, row);
       default ->
           vector.set(
               row,
               VariantPrinter.scalar(reader, at, zone, digits).getBytes(StandardCharsets.UTF_8));
     }
     return true;
-  }
-
-  /** Sets a row to the text that MySQL prints for the value at a position. */
-  void setMySqlJson(int at, BytesVector vector, int row) {
-    json(limit -> VariantPrinter.mysqlJson(reader, at, limit), vector, row);
-  }
-
-  /** Prints with growing limits, so that the memory is reserved before it is allocated. */
-  private void json(IntFunction<String> printer, BytesVector vector, int row) {
-    for (int limit = JSON_CHARACTERS_FIRST; limit <= JSON_CHARACTERS_MAX; limit *= 4) {
-      memory.reserve(BYTES_PER_CHARACTER * limit);
-      try {
-        String json = printer.apply(limit);
-        if (json.length() <= limit) {
-          vector.set(row, json.getBytes(StandardCharsets.UTF_8));
-          return;
-        }
-      } finally {
-        memory.release(BYTES_PER_CHARACTER * limit);
-      }
-    }
-    throw new UnsupportedVariantException(
-        "A variant has more than %d characters as JSON. Use to_json instead of a cast to STRING."
-            .formatted(JSON_CHARACTERS_MAX));
   }
 
   private boolean bool(int at, LongVector vector, int row) {

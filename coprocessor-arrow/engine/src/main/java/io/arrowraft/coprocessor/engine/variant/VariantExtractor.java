@@ -4,7 +4,9 @@ import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.ColumnPath.JsonText;
+import io.arrowraft.coprocessor.plan.ColumnPath.Extraction;
+import io.arrowraft.coprocessor.plan.ColumnPath.MySqlJsonValue;
+import io.arrowraft.coprocessor.plan.ColumnPath.SparkJsonValue;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantRemainder;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
 import io.arrowraft.coprocessor.plan.ScanColumn;
@@ -18,45 +20,47 @@ import io.arrowraft.table.variant.VariantPath;
 import io.arrowraft.table.variant.VariantReader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.ZoneOffset;
 
-/**
- * Computes a scan column with a {@link VariantValue}, a {@link VariantRemainder} or {@link
- * JsonText}.
- */
+/** Computes a scan column whose path leads into a VARIANT. */
 public final class VariantExtractor {
   private static final ByteBuffer NO_NAMES = ByteBuffer.wrap(Variant.NULL.metadata());
-  private static final VariantValue DOCUMENT =
-      new VariantValue(VariantPath.parse("$"), ZoneOffset.UTC);
 
   private final NestedLayout layout = new NestedLayout();
   private final VariantReader reader = new VariantReader();
   private final ByteBuffer header;
-  private final VariantPath path;
-  private final boolean printsJson;
+  private final JsonStrings json;
+  private final RowSetter setter;
 
-  /** Null if the column receives the values unchanged. */
-  private final VariantCast cast;
-
-  /** Receives the results of the cast if the column is its remainder; null otherwise. */
-  private final Vector discarded;
+  /** Sets a row from the value at a position. Returns false if the row is NULL instead. */
+  @FunctionalInterface
+  private interface RowSetter {
+    boolean set(ByteBuffer buffer, int at, Vector target, int row);
+  }
 
   public VariantExtractor(ScanColumn column, HeapAllocator memory) {
-    VariantValue value;
-    DataType target;
-    printsJson = column.path().extraction() instanceof JsonText;
-    if (column.path().extraction() instanceof VariantRemainder rest) {
-      value = rest.value();
-      target = rest.target();
-      discarded = Vector.of(target, memory);
-    } else {
-      value = printsJson ? DOCUMENT : (VariantValue) column.path().extraction();
-      target = column.type();
-      discarded = null;
-    }
     header = memory.buffer(NestedLayout.VARIANT_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    path = value.path();
-    cast = target.isScalar() ? new VariantCast(reader, target, value, memory) : null;
+    json = new JsonStrings(reader, memory);
+    Extraction extraction = column.path().extraction();
+    if (extraction instanceof VariantValue value) {
+      setter =
+          atPath(
+              value.path(),
+              column.type().isScalar() ? cast(value, column.type(), memory) : this::keep);
+    } else if (extraction instanceof VariantRemainder rest) {
+      setter = atPath(rest.value().path(), remainder(rest, memory));
+    } else if (extraction instanceof MySqlJsonValue value) {
+      setter = mySqlValue(value);
+    } else if (extraction instanceof SparkJsonValue value) {
+      setter =
+          (buffer, root, target, row) ->
+              json.setSparkValue(value, buffer, root, (BytesVector) target, row);
+    } else {
+      setter =
+          (buffer, root, target, row) -> {
+            json.setText(root, (BytesVector) target, row);
+            return true;
+          };
+    }
   }
 
   /**
@@ -70,11 +74,9 @@ public final class VariantExtractor {
   public void extract(ByteBuffer buffer, int[] starts, int[] ends, int count, Vector target) {
     try {
       for (int row = 0; row < count; row++) {
-        if (starts[row] >= 0) {
-          int at = path.find(reader, open(buffer, starts[row], ends[row]));
-          if (at == VariantReader.MISSING || !set(buffer, at, target, row)) {
-            target.markNull(row);
-          }
+        if (starts[row] >= 0
+            && !setter.set(buffer, open(buffer, starts[row], ends[row]), target, row)) {
+          target.markNull(row);
         }
       }
     } catch (VariantException e) {
@@ -92,24 +94,47 @@ public final class VariantExtractor {
         layout.valueEnd(NestedLayout.VARIANT_VALUE));
   }
 
-  /** Sets a row from the value at a position. Returns false if the row is NULL instead. */
-  private boolean set(ByteBuffer buffer, int at, Vector target, int row) {
-    if (printsJson) {
-      cast.setMySqlJson(at, (BytesVector) target, row);
-      return true;
-    }
-    if (cast != null) {
-      if (reader.kind(at) == VariantKind.NULL) {
-        return false;
-      }
-      if (discarded == null) {
-        return cast.set(buffer, at, target, row);
-      }
+  private RowSetter atPath(VariantPath path, RowSetter ofValue) {
+    return (buffer, root, target, row) -> {
+      int at = path.find(reader, root);
+      return at != VariantReader.MISSING && ofValue.set(buffer, at, target, row);
+    };
+  }
+
+  private RowSetter cast(VariantValue value, DataType type, HeapAllocator memory) {
+    VariantCast cast = new VariantCast(reader, type, value, memory);
+    return (buffer, at, target, row) -> !isNull(at) && cast.set(buffer, at, target, row);
+  }
+
+  private RowSetter remainder(VariantRemainder rest, HeapAllocator memory) {
+    VariantCast cast = new VariantCast(reader, rest.target(), rest.value(), memory);
+    Vector discarded = Vector.of(rest.target(), memory);
+    return (buffer, at, target, row) -> {
       discarded.reset(1);
-      if (cast.set(buffer, at, discarded, 0)) {
+      return !isNull(at) && !cast.set(buffer, at, discarded, 0) && keep(buffer, at, target, row);
+    };
+  }
+
+  private RowSetter mySqlValue(MySqlJsonValue value) {
+    return (buffer, root, target, row) -> {
+      int at = value.path().find(reader, root);
+      if (at == VariantReader.MISSING
+          || (value.form() == MySqlJsonValue.Form.VALUE && isNull(at))) {
         return false;
+      } else if (value.form() == MySqlJsonValue.Form.EXTRACTED) {
+        return keep(buffer, at, target, row);
       }
-    }
+      json.setUnquoted(buffer, at, (BytesVector) target, row);
+      return true;
+    };
+  }
+
+  private boolean isNull(int at) {
+    return reader.kind(at) == VariantKind.NULL;
+  }
+
+  /** Sets a VARIANT to the value itself, or a BOOLEAN to TRUE. */
+  private boolean keep(ByteBuffer buffer, int at, Vector target, int row) {
     if (target instanceof BytesVector variants) {
       copy(buffer, at, variants, row);
     } else {

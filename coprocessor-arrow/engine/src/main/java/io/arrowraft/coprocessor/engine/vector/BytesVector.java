@@ -154,10 +154,14 @@ public final class BytesVector extends Vector {
   }
 
   public void set(int row, byte[] bytes, int length) {
+    set(row, bytes, 0, length);
+  }
+
+  public void set(int row, byte[] bytes, int from, int length) {
     reserveBytes(length);
     starts[row] = own.position();
     lengths[row] = length;
-    own.put(bytes, 0, length);
+    own.put(bytes, from, length);
   }
 
   /** Appends a byte to a row's value, with the same restriction as {@link #append}. */

@@ -2,7 +2,11 @@ package io.arrowraft.coprocessor.engine.vector;
 
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.keys.Bytes;
+import io.arrowraft.table.Variant;
+import io.arrowraft.table.encoding.NestedLayout;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -51,7 +55,20 @@ public final class LiteralVectors {
     }
   }
 
+  private static byte[] storedForm(Variant variant) {
+    byte[] metadata = variant.metadata();
+    byte[] value = variant.value();
+    ByteBuffer stored =
+        ByteBuffer.allocate(NestedLayout.VARIANT_HEADER_BYTES + metadata.length + value.length)
+            .order(ByteOrder.LITTLE_ENDIAN);
+    NestedLayout.writeVariantHeader(stored, metadata.length, value.length);
+    return stored.position(NestedLayout.VARIANT_HEADER_BYTES).put(metadata).put(value).array();
+  }
+
   public static byte[] bytesOf(Object value) {
+    if (value instanceof Variant variant) {
+      return storedForm(variant);
+    }
     return value instanceof Bytes bytes
         ? bytes.toByteArray()
         : ((String) value).getBytes(StandardCharsets.UTF_8);

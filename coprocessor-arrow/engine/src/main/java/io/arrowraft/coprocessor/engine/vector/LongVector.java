@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.engine.vector;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.plan.KeyHash;
+import io.arrowraft.function.number.Int128;
 import io.arrowraft.table.DataType;
 import java.math.BigInteger;
 

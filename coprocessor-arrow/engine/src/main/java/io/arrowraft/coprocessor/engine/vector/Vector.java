@@ -1,9 +1,11 @@
 package io.arrowraft.coprocessor.engine.vector;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
-import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.table.DataType;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * One column of a batch. NULLs and errors are marked per row, and the marks are present only if
@@ -21,6 +23,14 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
   public boolean hasNulls;
   private byte[] errors = new byte[0];
   public boolean hasErrors;
+
+  /** The message of each failed row, or null for the default. Empty until a row has one. */
+  private String[] errorMessages = new String[0];
+
+  private RowWarnings[] warnings = new RowWarnings[0];
+
+  /** Whether any row has warnings. Such a row still has a value, unless it is also marked. */
+  public boolean hasWarnings;
 
   Vector(DataType type, HeapAllocator memory) {
     memory.reserve(OBJECT_BYTES);
@@ -49,6 +59,11 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     }
     if (hasErrors) {
       Arrays.fill(errors, (byte) 0);
+      Arrays.fill(errorMessages, null);
+    }
+    if (hasWarnings) {
+      Arrays.fill(warnings, null);
+      hasWarnings = false;
     }
     hasNulls = false;
     hasErrors = false;
@@ -66,6 +81,12 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     nulls = memory.resize(nulls, capacity);
     if (errors.length > 0) {
       errors = memory.resize(errors, capacity);
+    }
+    if (errorMessages.length > 0) {
+      errorMessages = memory.resize(errorMessages, capacity);
+    }
+    if (warnings.length > 0) {
+      warnings = memory.resize(warnings, capacity);
     }
     reallocate(capacity);
   }
@@ -85,9 +106,9 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
 
   /** Copies row {@code from} of a vector of the same type, including its NULL or error mark. */
   public final void copyRow(int row, Vector source, int from) {
-    int error = source.errorAt(from);
-    if (error != 0) {
-      markError(row, CODES[error - 1]);
+    addWarnings(row, source, from);
+    if (source.errorAt(from) != 0) {
+      copyError(row, source, from);
     } else if (source.isNull(from)) {
       markNull(row);
     } else {
@@ -112,9 +133,12 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     if (source.hasErrors) {
       for (int i = 0; i < count; i++) {
         if (source.errors[positions[i]] != 0) {
-          markError(i, CODES[source.errors[positions[i]] - 1]);
+          copyError(i, source, positions[i]);
         }
       }
+    }
+    for (int i = 0; source.hasWarnings && i < count; i++) {
+      addWarnings(i, source, positions[i]);
     }
     gatherValues(source, positions, count);
   }
@@ -159,23 +183,64 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     clearValue(row);
   }
 
+  /** Fails a row, even if it is NULL. The caller accounts for the message, which may be null. */
+  public final void markError(int row, EvaluationError code, String message) {
+    nulls[row] = false;
+    markError(row, code);
+    if (message != null && errorMessages.length == 0) {
+      errorMessages = memory.resize(errorMessages, nulls.length);
+    }
+    if (errorMessages.length > 0) {
+      errorMessages[row] = message;
+    }
+  }
+
+  /** Gives a row the error of a failed row of another vector. */
+  public final void copyError(int row, Vector source, int from) {
+    markError(row, CODES[source.errors[from] - 1], source.errorMessageAt(from));
+  }
+
+  private String errorMessageAt(int row) {
+    return errorMessages.length == 0 ? null : errorMessages[row];
+  }
+
+  /** Appends the warnings of an operand's row, if it has any. */
+  public final void addWarnings(int row, Vector source, int from) {
+    if (source.hasWarnings && source.warnings[from] != null) {
+      addWarnings(row, source.warnings[from]);
+    }
+  }
+
+  public final void addWarnings(int row, RowWarnings added) {
+    if (warnings.length == 0) {
+      warnings = memory.resize(warnings, nulls.length);
+    }
+    warnings[row] = warnings[row] == null ? added : new RowWarnings.Both(warnings[row], added);
+    hasWarnings = true;
+  }
+
   /** Returns the ordinal of the row's error plus one, or 0 if the row has no error. */
   public final int errorAt(int row) {
     return hasErrors ? errors[row] : 0;
   }
 
-  public static EvaluationError codeOf(int error) {
-    return CODES[error - 1];
-  }
-
-  /** Throws the first recorded error, if any. Call this before using all rows of the vector. */
+  /**
+   * Throws the first recorded error, if any, and otherwise delivers the warnings, once. Call this
+   * before using all rows of the vector.
+   */
   public final void raiseErrors(int count) {
-    if (hasErrors) {
-      for (int i = 0; i < count; i++) {
-        if (errors[i] != 0) {
-          throw new EvaluationException(codeOf(errors[i]));
-        }
+    for (int i = 0; hasErrors && i < count; i++) {
+      if (errors[i] != 0) {
+        EvaluationError code = CODES[errors[i] - 1];
+        throw errorMessageAt(i) == null
+            ? new EvaluationException(code)
+            : new EvaluationException(code, errorMessageAt(i));
       }
+    }
+    if (hasWarnings) {
+      Arrays.stream(warnings, 0, count).filter(Objects::nonNull).forEach(RowWarnings::deliver);
+      Arrays.fill(warnings, null);
+      hasWarnings = false;
     }
   }
 

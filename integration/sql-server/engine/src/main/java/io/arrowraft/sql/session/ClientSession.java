@@ -1,5 +1,6 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -298,6 +299,12 @@ public final class ClientSession implements SessionState {
     if (variables.isOn(SystemVariable.SQL_NOTES)) {
       add(new Condition("Note", error, message));
     }
+  }
+
+  /** Adds the warnings that the stores and the worker threads of a statement have logged. */
+  public void warnAll(WarningLog.Contents warnings) {
+    warnings.kept().forEach(each -> warn(SqlErrors.errorOf(each.condition()), each.message()));
+    warningCount = (int) Math.min(Integer.MAX_VALUE / 2, warningCount + warnings.omitted());
   }
 
   private void add(Condition condition) {

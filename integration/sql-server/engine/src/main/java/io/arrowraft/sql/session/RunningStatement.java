@@ -1,6 +1,7 @@
 package io.arrowraft.sql.session;
 
 import io.arrowraft.client.error.OutcomeUnknownException;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.kv.txn.PessimisticTransaction;
 import io.arrowraft.kv.txn.Savepoint;
@@ -37,6 +38,7 @@ public final class RunningStatement implements StatementContext {
 
   private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(200);
 
+  private final WarningLog warnings = new WarningLog();
   private final SessionRegistry registry;
   private final ClientSession session;
   private final Supplier<String> description;
@@ -137,6 +139,11 @@ public final class RunningStatement implements StatementContext {
   @Override
   public ClientSession session() {
     return session;
+  }
+
+  @Override
+  public WarningLog warnings() {
+    return warnings;
   }
 
   @Override

@@ -5,7 +5,10 @@ import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.OverloadedException;
 import io.arrowraft.client.error.RoutingException;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.pd.client.PdException;
+import io.arrowraft.spark.planner.error.ClusterFailures;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.table.error.SchemaException;
@@ -100,7 +103,19 @@ public final class SqlErrors {
         SqlError.INTERNAL, "Internal error; the server's log has the details: " + failure, failure);
   }
 
+  /** Returns MySQL's error for a condition of the function library. */
+  public static SqlError errorOf(EvaluationError condition) {
+    return condition.isOfSpark()
+        ? translate(new EvaluationException(condition)).error()
+        : SqlError.valueOf(condition.name());
+  }
+
   private static Optional<SqlException> direct(Throwable failure) {
+    if (failure instanceof EvaluationException failed) {
+      return failed.error().isOfSpark()
+          ? direct(ClusterFailures.translate(failed))
+          : of(errorOf(failed.error()), failed.getMessage(), failed);
+    }
     if (failure instanceof ArrowraftException client) {
       return Optional.of(ofClient(client));
     }

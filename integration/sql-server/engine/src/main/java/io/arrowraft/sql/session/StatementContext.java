@@ -1,5 +1,6 @@
 package io.arrowraft.sql.session;
 
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.kv.txn.TransactionalReader;
 import io.arrowraft.kv.txn.WritableTransaction;
@@ -22,6 +23,9 @@ public interface StatementContext {
 
   /** Returns the id and the caller under which the stores list the statement's scans. */
   QueryTag query();
+
+  /** Returns the log for the warnings of stores and of other threads than the session's. */
+  WarningLog warnings();
 
   /** Returns the time at which the statement began, in microseconds since the epoch. */
   long startMicros();

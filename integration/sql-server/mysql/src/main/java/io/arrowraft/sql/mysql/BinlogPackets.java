@@ -1,11 +1,11 @@
 package io.arrowraft.sql.mysql;
 
+import io.arrowraft.function.encoding.GtidSet;
 import io.arrowraft.sql.binlog.dump.DumpRequest;
 import io.arrowraft.sql.binlog.dump.EventSink;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.mysql.wire.Payload;
 import io.arrowraft.sql.session.binlog.BinlogPosition;
-import io.arrowraft.sql.session.binlog.GtidSet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -5,20 +5,9 @@ import java.util.function.Supplier;
 
 /**
  * Passes the warnings of expressions to the statement that runs on the calling thread. Catalyst
- * evaluates an expression without a context. A Spark task has no statement, and discards them.
- *
- * <p>The severity of a condition is a constant of the plan, so that it is the same on every route.
+ * evaluates an expression without a context.
  */
 public final class Warnings {
-  /** The severity of a condition that is not reported. */
-  public static final int IGNORE = 0;
-
-  /** The severity of a warning. */
-  public static final int WARN = 1;
-
-  /** The severity of a condition that makes the statement fail. */
-  public static final int FAIL = 2;
-
   private static final ThreadLocal<BiConsumer<SqlError, String>> RECEIVER = new ThreadLocal<>();
 
   private Warnings() {}
@@ -34,13 +23,10 @@ public final class Warnings {
     }
   }
 
-  /** Reports a condition. If this returns, the caller continues with a substitute value. */
-  public static void report(int severity, SqlError error, String message) {
-    if (severity == FAIL) {
-      throw new SqlException(error, message, null);
-    }
+  /** Adds a warning. It is discarded if the thread runs no statement. */
+  public static void add(SqlError error, String message) {
     BiConsumer<SqlError, String> receiver = RECEIVER.get();
-    if (severity == WARN && receiver != null) {
+    if (receiver != null) {
       receiver.accept(error, message);
     }
   }

@@ -59,6 +59,7 @@ final class RandomQueries {
                   <INT> IN (1, 7, NULL); <TEXT> NOT IN ('a', 'ß'); <INT> BETWEEN 3 AND 50; id % 5 = 1; s.t IS NULL
                   <TEXT> LIKE '%a_%'; <TEXT> LIKE '_%ß%e'; <TEXT> NOT LIKE '%!%%!_c%' ESCAPE '!'
                   startswith(<TEXT>, 'a'); endswith(<TEXT>, ' '); contains(<TEXT>, '😀')
+                  <TEXT> RLIKE '(?i)^[a-c]+.|[^a] ?$'
                   """),
               forms(
                   Family.INT,
@@ -69,12 +70,15 @@ final class RandomQueries {
                   dayofweek(<DATE>); weekday(<DATE>); dayofyear(<DATE>); weekofyear(<DATE>)
                   extract(YEAROFWEEK FROM <DATE>); datediff(<DATE>, <DATE>); hour(<TIME>); minute(<TIME>)
                   second(<TIME>); CAST(<MONEY> AS INT); CAST(<LONG> AS SMALLINT); if(<BOOL>, <INT>, <INT>)
+                  instr(<TEXT>, <TEXT>); locate(<TEXT>, <TEXT>, <int>); octet_length(<TEXT>)
                   """),
               forms(
                   Family.LONG,
                   """
                   <LONG> - <LONG>; CAST(<INT> AS BIGINT) * <INT>; <LONG> ^ <LONG>; floor(<DOUBLE>)
                   ceil(<DOUBLE>); crc32(<TEXT>); CAST(<WIDE> AS BIGINT); width_bucket(<DOUBLE>, -5, 5, 9)
+                  <LONG> div <INT>; CAST(<DOUBLE> AS BIGINT); CAST(<BOOL> AS BIGINT); round(<LONG>, -2)
+                  unix_timestamp(<TIME>); timestampdiff(HOUR, <TIME>, <TIME>); timestampdiff(MONTH, <TIME>, <TIME>)
                   """),
               forms(
                   Family.MONEY,
@@ -87,7 +91,7 @@ final class RandomQueries {
                   """
                   <WIDE> + <MONEY>; <WIDE> * <MONEY>; <MONEY> / 7; <WIDE> / <MONEY>; <WIDE> % 1000.5; - <MONEY>
                   abs(<MONEY>); floor(<WIDE>); ceil(<MONEY>); round(<WIDE>, 3); least(<WIDE>, <MONEY>)
-                  CAST(<WIDE> AS DECIMAL(20, 2))
+                  CAST(<WIDE> AS DECIMAL(20, 2)); round(<money>, -1); floor(<MONEY> / 25)
                   """),
               forms(
                   Family.DOUBLE,
@@ -106,19 +110,25 @@ final class RandomQueries {
                   lpad(<TEXT>, 5, <TEXT>); rpad(<TEXT>, 3, '😀-'); overlay(<TEXT>, <TEXT>, 2, 3)
                   translate(<TEXT>, 'aß😀', 'é😀'); md5(<BYTES>); sha1(<TEXT>); sha2(<TEXT>, 224)
                   CAST(<LONG> AS STRING); CAST(<money> AS STRING); nullif(<TEXT>, 'a')
+                  get_json_object(<TEXT>, '$'); get_json_object(<TEXT>, '$.a')
+                  date_format(<TIME>, 'yyyy-MM'); date_format(<TIME>, 'EEE d MMM HH:00'); from_unixtime(<INT>)
+                  replace(<TEXT>, <TEXT>, '-'); concat_ws(<TEXT>, <TEXT>, <TEXT>); reverse(<TEXT>); hex(<BYTES>)
+                  substring_index(<TEXT>, <TEXT>, -1); split_part(<TEXT>, <TEXT>, 2)
+                  regexp_extract(<TEXT>, 'a(.*?)[ e]'); regexp_replace(<TEXT>, '[^a-z]+', '-')
                   """),
               forms(Family.BYTES, "CAST(<TEXT> AS BINARY); coalesce(<BYTES>, <BYTES>)"),
               forms(
                   Family.DATE,
                   """
                   date_add(<DATE>, <INT> % 400); trunc(<DATE>, 'week'); trunc(<DATE>, 'QUARTER')
-                  CAST(<TIME> AS DATE)
+                  CAST(<TIME> AS DATE); add_months(<DATE>, <INT> % 40); last_day(<DATE>); date_sub(<DATE>, 3)
                   """),
               forms(
                   Family.TIME,
                   """
                   CAST(<date> AS TIMESTAMP); CAST(<date> AS TIMESTAMP_NTZ); CAST(<TIME> AS TIMESTAMP)
-                  CAST(<TIME> AS TIMESTAMP_NTZ)
+                  CAST(<TIME> AS TIMESTAMP_NTZ); date_trunc('hour', <TIME>); date_trunc('month', <TIME>)
+                  <TIME> + INTERVAL 25 HOURS; <TIME> - INTERVAL 1 MONTH; timestampadd(DAY, <INT> % 400, <TIME>)
                   """))
           .flatMap(List::stream)
           .toList();
@@ -161,7 +171,7 @@ final class RandomQueries {
   private static final List<String> GUARD_FORMS =
       split(
           """
-          CAST($guard AS STRING) RLIKE '^t'; $guard = (SELECT max(id) > 0 FROM range(2)); $guard
+          CAST($guard AS STRING) RLIKE '^t++'; $guard = (SELECT max(id) > 0 FROM range(2)); $guard
           lpad(if($guard, 'y', 'n'), 2, 'x') LIKE '_y'; sin(greatest(if($guard, 1, 0), ~id)) > 0
           """);
 

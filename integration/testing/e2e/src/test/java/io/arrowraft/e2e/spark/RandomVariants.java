@@ -75,6 +75,20 @@ final class RandomVariants {
     };
   }
 
+  /** Returns a text with repeated names, single quotes, an inserted token or a missing end. */
+  String irregular(String json) {
+    int at = random.nextInt(json.length() + 1);
+    return switch (random.nextInt(4)) {
+      case 0 -> json.replace("\"b\":", "\"a\":");
+      case 1 -> json.replace('"', '\'');
+      case 2 ->
+          json.substring(0, at)
+              + pick(List.of("\t", "\"", ",", "]", "}", "0", "\\ud83d"))
+              + json.substring(at);
+      default -> json.substring(0, at);
+    };
+  }
+
   private BigDecimal number() {
     BigInteger digits = new BigInteger(random.nextInt(1, random.nextBoolean() ? 64 : 135), random);
     return new BigDecimal(

@@ -77,7 +77,7 @@ class SparkJoinKeysIT extends SparkClusterTestBase {
     int joins = 8;
     StringBuilder chain =
         new StringBuilder(
-            "SELECT count(*) FROM (SELECT * FROM all_orders WHERE o_comment RLIKE 'fur+') o");
+            "SELECT count(*) FROM (SELECT * FROM all_orders WHERE o_comment RLIKE 'fur++') o");
     for (int i = 0; i < joins; i++) {
       chain.append(" JOIN all_orders o%d ON o%d.o_orderkey = o.o_custkey + %d".formatted(i, i, i));
       // Equal scans would share one broadcast, and get no dynamic pruning.

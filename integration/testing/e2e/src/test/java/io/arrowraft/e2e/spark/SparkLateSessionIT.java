@@ -115,7 +115,7 @@ class SparkLateSessionIT extends StreamingTestBase {
     SparkSession late = sessionWithoutExtensions();
     late.sql("INSERT INTO " + t + " VALUES (1, '5'), (2, 'x')");
 
-    assertThat(texts(late.sql("SELECT id FROM " + t + " WHERE s RLIKE '^[0-9]+$' AND int(s) > 1")))
+    assertThat(texts(late.sql("SELECT id FROM " + t + " WHERE s RLIKE '^[0-9]++$' AND int(s) > 1")))
         .containsExactly("1");
   }
 

@@ -36,13 +36,13 @@ class SparkPushDownIT extends SparkClusterTestBase {
       textBlock =
           """
           SELECT * FROM edges WHERE sin(d) > 0           | the rounding of SIN differs between machines
-          SELECT * FROM edges WHERE s RLIKE 'a+'         | RLIKE(s, 'a+'): stores do not support rlike
+          SELECT * FROM edges WHERE s RLIKE 'a++'        | RLIKE only with certain constant arguments
           SELECT * FROM edges WHERE n + 1 > 0            | it may overflow or divide by zero
           SELECT * FROM edges WHERE try_add(n, n) > 0    | stores would handle overflow
           SELECT * FROM edges WHERE CAST(s AS INT) = 1   | stores do not cast STRING to INT
           SELECT * FROM edges WHERE abs(wide) > 1        | Spark rounds a decimal to 34 digits
           SELECT max(-wide) FROM edges                   | Spark rounds a decimal to 34 digits
-          SELECT max(lpad(s, 5000, 'x')) FROM edges      | LPAD only with certain constant arguments
+          SELECT max(lpad(s, 50000, 'x')) FROM edges     | the length of LPAD is not a small constant
           SELECT * FROM edges WHERE rand() < 0.5         | it is not deterministic
           SELECT sum(d) FROM edges                       | set pushdown.floating-sum to allow this
           SELECT median(n) FROM edges                    | aggregation: stores do not support percentile

@@ -45,6 +45,7 @@ class SparkQueryResultsIT extends SparkClusterTestBase {
           "SELECT count(*), max(id), sum(part) FROM counts WHERE id > -1 AND id < 300",
           "SELECT b, day, count(*), min(moment) FROM edges GROUP BY b, day",
           "SELECT d, count(*) FROM edges GROUP BY d",
+          "SELECT window.start, window.end, count(*) FROM edges GROUP BY window(moment, '7 hours')",
           "SELECT count(*), sum(amount), max(s) FROM edges WHERE id < 0",
           "SELECT s, count(*) FROM edges WHERE id < 0 GROUP BY s",
           "SELECT sum(big) FROM edges",

@@ -154,7 +154,7 @@ class SparkScansIT extends SparkClusterTestBase {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        KEYS + "WHERE l_comment RLIKE 'e+'",
+        KEYS + "WHERE l_comment RLIKE 'e++'",
         "SELECT l_orderkey, l_tax FROM lineitem",
         KEYS + "JOIN range(3000) ON id = l_orderkey"
       })

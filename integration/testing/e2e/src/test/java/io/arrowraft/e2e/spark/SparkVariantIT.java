@@ -76,7 +76,7 @@ class SparkVariantIT extends ParquetComparisonTestBase {
               "SELECT id FROM events WHERE kind = 'note' OR v:n::int < 20",
               "columns=[id, kind, v:$.n"),
           rows(
-              "SELECT id FROM events WHERE kind RLIKE '^s' AND v:n::int BETWEEN 10 AND 50",
+              "SELECT id FROM events WHERE kind RLIKE '^s++' AND v:n::int BETWEEN 10 AND 50",
               "recheck of"),
           rows(
               "SELECT id, if(kind = 'sale', v:n::int, -1), v:n::string, v:n, v:n IS NULL, is_variant_null(v:n) FROM events",
@@ -116,7 +116,7 @@ class SparkVariantIT extends ParquetComparisonTestBase {
               "aggregates=[]"),
           error("SELECT sum(v:n::int) FROM events"),
           error("SELECT count(*) FROM events WHERE v:n::int > 1000"),
-          error("SELECT id FROM events WHERE kind RLIKE '^n' AND v:n::int > 1000"),
+          error("SELECT id FROM events WHERE kind RLIKE '^n++' AND v:n::int > 1000"),
           error("SELECT v:n::int FROM events"),
           error("SELECT id FROM events WHERE v:kind::date > DATE '2024-01-01'"));
 

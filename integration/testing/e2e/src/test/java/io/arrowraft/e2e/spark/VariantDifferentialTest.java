@@ -13,6 +13,9 @@ import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.ColumnPath;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.VariantTargets;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.json.SparkJson;
+import io.arrowraft.function.json.SparkJsonPath;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
@@ -26,6 +29,7 @@ import io.arrowraft.table.error.ValueException;
 import io.arrowraft.table.evaluation.CompiledExpression;
 import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantPath;
+import io.arrowraft.table.variant.VariantPrinter;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -38,8 +42,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.expressions.GetJsonObject;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.variant.VariantCastArgs;
 import org.apache.spark.sql.catalyst.expressions.variant.VariantGet;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.Decimal;
 import org.apache.spark.types.variant.VariantBuilder;
 import org.apache.spark.unsafe.types.UTF8String;
@@ -105,6 +112,50 @@ class VariantDifferentialTest {
     }
     assertThat(differences.stream().limit(SHOWN_DIFFERENCES)).as("seed " + SEED).isEmpty();
     assertThat(castTimes).as("dates and timestamps that the store cast").isGreaterThan(50);
+  }
+
+  @Test
+  void getJsonObjectEqualsSparksOnStringsAndOnJsonColumns() {
+    for (String scalar : RandomVariants.notableScalars()) {
+      for (String path : List.of("$", "$.a", "$.a[0]", "$.b[0]", "$['b']")) {
+        compareJsonObject("{\"a\": %s, \"b\": [%s]}".formatted(scalar, scalar), path);
+      }
+    }
+    compareJsonObject("{\"a\": 1, \"%s\": 2}".formatted("n".repeat(60_000)), "$.a");
+    for (int i = 0; i < COUNT; i++) {
+      String path =
+          Stream.generate(random::path)
+              .filter(each -> !each.contains("\"") && !each.contains("''"))
+              .findFirst()
+              .orElseThrow();
+      compareJsonObject(random.json(2), path);
+    }
+    assertThat(differences.stream().limit(SHOWN_DIFFERENCES)).as("seed " + SEED).isEmpty();
+  }
+
+  private void compareJsonObject(String json, String path) {
+    var value =
+        new ColumnPath.SparkJsonValue(SparkJsonPath.of(Text.of(path)), FloatingDigits.RUNTIME);
+    Variant stored = Variant.parseJson(json);
+    expectJsonObject(
+        VariantPrinter.mysqlJson(stored.reader()), path, inStore(stored, value, DataType.STRING));
+    for (String text : List.of(json, random.irregular(json), random.irregular(json))) {
+      byte[] found = SparkJson.extract(Text.of(text).toString(), value.path(), value.digits());
+      expectJsonObject(text, path, found == null ? null : describe(found));
+    }
+  }
+
+  private void expectJsonObject(String json, String path, Object actual) {
+    Object found =
+        new GetJsonObject(
+                Literal.create(json, DataTypes.StringType),
+                Literal.create(path, DataTypes.StringType))
+            .eval(null);
+    String expected = found instanceof UTF8String text ? describe(text.getBytes()) : null;
+    if (!Objects.equals(actual, expected)) {
+      differences.add(
+          "%s of %.200s: %.200s instead of %.200s".formatted(path, json, actual, expected));
+    }
   }
 
   @Test

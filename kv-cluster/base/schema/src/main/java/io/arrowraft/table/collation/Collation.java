@@ -1,14 +1,13 @@
 package io.arrowraft.table.collation;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
-import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -135,9 +134,7 @@ public enum Collation {
 
   /** Returns the sort key of a string in UTF-8. Sort keys are compared as unsigned bytes. */
   public byte[] sortKey(byte[] text) {
-    Buffer key = new Buffer(2 * text.length);
-    sortKey(text, text.length, key);
-    return key.toArray();
+    return sortKey(text, 0, text.length, bytes -> {});
   }
 
   public byte[] sortKey(String text) {
@@ -145,39 +142,33 @@ public enum Collation {
   }
 
   /**
-   * Passes the bytes of the sort key of the first {@code length} bytes of a string to a consumer.
+   * Returns the sort key of the bytes from {@code from} to {@code to}, exclusive.
+   *
+   * @param reserve receives the number of additional bytes before each allocation, and may throw
    */
-  public void sortKey(byte[] text, int length, IntConsumer key) {
-    List<WeightTable> levels = tables().levels();
-    SortKeyWriter writer = new SortKeyWriter(key, wide, tables().space());
+  public byte[] sortKey(byte[] text, int from, int to, LongConsumer reserve) {
+    Tables loaded = tables();
+    List<WeightTable> levels = loaded.levels();
+    // An ASCII string has one weight for each byte and level, and one between the levels.
+    long weights = (to - from + 1L) * levels.size() - 1;
+    SortKeyWriter key = new SortKeyWriter(wide, loaded.space(), weights, reserve);
     for (int level = 0; level < levels.size(); level++) {
       if (level > 0) {
-        writer.add(0);
+        key.add(0);
       }
-      addWeights(levels.get(level), text, length, writer);
+      key.add(levels.get(level), text, from, to);
     }
-    writer.finish();
+    key.finish();
+    return key.toArray();
   }
 
   /**
    * Returns the bytes with which the sort key of each string that is {@code LIKE 'start%'} begins.
    */
   public byte[] sortKeyPrefix(byte[] start) {
-    Buffer key = new Buffer(2 * start.length);
-    addWeights(
-        tables().levels().get(0),
-        start,
-        start.length,
-        new SortKeyWriter(key, wide, tables().space()));
+    SortKeyWriter key = new SortKeyWriter(wide, tables().space(), start.length, bytes -> {});
+    key.add(tables().levels().get(0), start, 0, start.length);
     return key.toArray();
-  }
-
-  private static void addWeights(WeightTable table, byte[] text, int length, SortKeyWriter writer) {
-    for (int at = 0; at < length; at += CodePoints.length(text, at, length)) {
-      for (int weight : table.of(CodePoints.at(text, at, length))) {
-        writer.add(weight);
-      }
-    }
   }
 
   /**
@@ -194,6 +185,16 @@ public enum Collation {
     StringBuilder folded = new StringBuilder(text.length());
     text.codePoints().forEach(codePoint -> folded.appendCodePoint(fold(codePoint)));
     return folded.toString();
+  }
+
+  /** Folds each character of a range of ASCII bytes. */
+  public byte[] foldAscii(byte[] text, int from, int length) {
+    WeightTable fold = tables().fold();
+    byte[] folded = new byte[length];
+    for (int i = 0; i < length; i++) {
+      folded[i] = (byte) fold.ofAscii(text[from + i]);
+    }
+    return folded;
   }
 
   /**
@@ -242,27 +243,5 @@ public enum Collation {
               .orElse(CodePoints.REPLACEMENT));
     }
     return text.toString();
-  }
-
-  /** Unlike {@code ByteArrayOutputStream}, it does not synchronize for each byte. */
-  private static final class Buffer implements IntConsumer {
-    private byte[] bytes;
-    private int length;
-
-    Buffer(int expected) {
-      bytes = new byte[expected + Long.BYTES];
-    }
-
-    @Override
-    public void accept(int value) {
-      if (length == bytes.length) {
-        bytes = Arrays.copyOf(bytes, 2 * length);
-      }
-      bytes[length++] = (byte) value;
-    }
-
-    byte[] toArray() {
-      return Arrays.copyOf(bytes, length);
-    }
   }
 }

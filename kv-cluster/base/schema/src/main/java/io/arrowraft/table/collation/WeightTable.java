@@ -33,11 +33,13 @@ final class WeightTable {
   private final int[][] runs;
   private final int[] starts;
   private final int[][] direct = new int[DIRECT_END][];
+  private final int[] ascii = new int[0x100];
 
   private WeightTable(List<int[]> lines) {
     runs = lines.toArray(int[][]::new);
     starts = lines.stream().mapToInt(run -> run[0]).toArray();
     Arrays.setAll(direct, this::search);
+    Arrays.setAll(ascii, i -> i < 0x80 && direct[i].length == 1 ? direct[i][0] : -1);
   }
 
   static WeightTable named(String name) {
@@ -64,6 +66,13 @@ final class WeightTable {
   /** Returns the weights of a code point. The caller must not modify them. */
   int[] of(int codePoint) {
     return codePoint < DIRECT_END ? direct[codePoint] : search(codePoint);
+  }
+
+  /**
+   * Returns the weight of a byte, or -1 unless it is an ASCII character with exactly one weight.
+   */
+  int ofAscii(byte character) {
+    return ascii[character & 0xFF];
   }
 
   private int[] search(int codePoint) {

@@ -19,11 +19,13 @@ public final class VariantParser {
   private static final int SHOWN_CHARACTERS = 20;
 
   private final String json;
+  private final boolean mysql;
   private final Matcher number;
   private final VariantWriter out = new VariantWriter();
   private int at;
 
-  private VariantParser(String json) {
+  private VariantParser(String json, boolean mysql) {
+    this.mysql = mysql;
     this.json = json;
     this.number = NUMBER.matcher(json);
   }
@@ -35,13 +37,24 @@ public final class VariantParser {
    * @throws VariantException if the text is not JSON, or an object has the same name twice
    */
   public static <T> T parse(String json, BiFunction<byte[], byte[], T> result) {
-    VariantParser parser = new VariantParser(json);
-    parser.value(1);
-    parser.skipSpace();
-    if (parser.at < json.length()) {
-      throw parser.expected("the end of the text");
+    return new VariantParser(json, /* mysql= */ false).document(result);
+  }
+
+  /**
+   * Like {@link #parse}, but with MySQL's rules: the last of several fields with one name counts,
+   * and a number such as 1e400 is invalid.
+   */
+  public static <T> T parseAsMySql(String json, BiFunction<byte[], byte[], T> result) {
+    return new VariantParser(json, /* mysql= */ true).document(result);
+  }
+
+  private <T> T document(BiFunction<byte[], byte[], T> result) {
+    value(1);
+    skipSpace();
+    if (at < json.length()) {
+      throw expected("the end of the text");
     }
-    return result.apply(parser.out.metadata(), parser.out.value());
+    return result.apply(out.metadata(), out.value());
   }
 
   private void value(int depth) {
@@ -52,11 +65,11 @@ public final class VariantParser {
     } else if (take("\"")) {
       out.string(string());
     } else if (take("true")) {
-      out.primitive(VariantHeader.TRUE);
+      out.bool(true);
     } else if (take("false")) {
-      out.primitive(VariantHeader.FALSE);
+      out.bool(false);
     } else if (take("null")) {
-      out.primitive(VariantHeader.NULL);
+      out.nullValue();
     } else {
       number();
     }
@@ -70,7 +83,8 @@ public final class VariantParser {
       do {
         require("\"");
         String name = string();
-        if (fields.put(name, new VariantWriter.Child(out.nameId(name), out.length())) != null) {
+        if (fields.put(name, new VariantWriter.Child(out.nameId(name), out.length())) != null
+            && !mysql) {
           throw invalid("the object has two fields named '" + name + "'");
         }
         require(":");
@@ -119,7 +133,11 @@ public final class VariantParser {
         return;
       }
     }
-    out.floating(Double.parseDouble(text));
+    double rounded = Double.parseDouble(text);
+    if (mysql && Double.isInfinite(rounded)) {
+      throw invalid("the number does not fit a DOUBLE");
+    }
+    out.floating(rounded);
   }
 
   /** Reads the rest of a string after its opening quote. */

@@ -40,6 +40,9 @@ public final class VariantReader {
   private int namesAt;
   private int metadataEnd;
 
+  /** The names by ID, which many objects can share. Null until the first is decoded. */
+  private String[] decodedNames;
+
   private ByteBuffer value = ByteBuffer.allocate(0);
   private int valueEnd;
 
@@ -70,6 +73,7 @@ public final class VariantReader {
     }
     metadata = buffer;
     metadataEnd = end;
+    decodedNames = null;
     nameWidth = (buffer.get(at) >> 6 & 3) + 1;
     names = unsigned(buffer, at + 1, nameWidth, end);
     nameOffsetsAt = at + 1 + nameWidth;
@@ -150,6 +154,29 @@ public final class VariantReader {
     return offsetPosition(at, index);
   }
 
+  /**
+   * Like {@link #count}, but rejects a container on which a recursive traversal would not be
+   * bounded.
+   *
+   * @param depth the level of the container, from 1
+   */
+  public int checkedCount(int at, int depth) {
+    checkDepth(depth);
+    int count = count(at);
+    int end = end(at);
+    long free = (long) end - at;
+    for (int i = 0; i < count; i++) {
+      int child = child(at, i);
+      int childEnd = end(child);
+      // Children that share bytes could expand a small value to any size.
+      free -= childEnd - child;
+      if (childEnd > end || free < 0) {
+        throw malformed("its values overlap");
+      }
+    }
+    return count;
+  }
+
   private int offsetPosition(int at, int index) {
     long count = count(at);
     int width = (info(at) & 3) + 1;
@@ -179,7 +206,7 @@ public final class VariantReader {
    *
    * @param name the field's name in UTF-8
    */
-  int field(int at, byte[] name) {
+  public int field(int at, byte[] name) {
     if (basicType(at) != VariantHeader.OBJECT) {
       return MISSING;
     }
@@ -231,7 +258,23 @@ public final class VariantReader {
 
   /** Returns the name of an object's field. */
   public String name(int at, int index) {
-    return new String(nameBytes(nameId(at, index)), StandardCharsets.UTF_8);
+    int id = nameId(at, index);
+    if (decodedNames == null) {
+      decodedNames = new String[names];
+    }
+    if (decodedNames[id] == null) {
+      decodedNames[id] = new String(nameBytes(id), StandardCharsets.UTF_8);
+    }
+    return decodedNames[id];
+  }
+
+  /** Returns the bytes of a value together with those of all field names of the variant. */
+  public long size(int at) {
+    return (long) end(at) - at + metadataEnd - namesAt;
+  }
+
+  byte[] encoded(int at) {
+    return copy(value, at, end(at));
   }
 
   int names() {

@@ -20,32 +20,23 @@ public final class VariantValidator {
   }
 
   private void check(int at, int depth) {
-    int end = reader.end(at);
+
     switch (reader.kind(at)) {
       case OBJECT -> {
         checkNames(at);
-        checkChildren(at, end, depth);
+        checkChildren(at, depth);
       }
-      case ARRAY -> checkChildren(at, end, depth);
+      case ARRAY -> checkChildren(at, depth);
       case DECIMAL -> reader.getDecimal(at);
       case STRING -> utf8(reader.getBytes(at));
-      default -> {}
+      default -> reader.end(at);
     }
   }
 
-  private void checkChildren(int at, int end, int depth) {
-    VariantReader.checkDepth(depth);
-    int count = reader.count(at);
-    long free = (long) end - at;
+  private void checkChildren(int at, int depth) {
+    int count = reader.checkedCount(at, depth);
     for (int i = 0; i < count; i++) {
-      int child = reader.child(at, i);
-      int childEnd = reader.end(child);
-      // Children that share bytes could expand a small value to any size.
-      free -= childEnd - child;
-      if (childEnd > end || free < 0) {
-        throw VariantReader.malformed("its values overlap");
-      }
-      check(child, depth + 1);
+      check(reader.child(at, i), depth + 1);
     }
   }
 

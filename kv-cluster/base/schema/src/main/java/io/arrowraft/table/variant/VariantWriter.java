@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Appends the values of a variant, each in the narrowest encoding that can hold it. */
-final class VariantWriter {
+public final class VariantWriter {
   private static final int SHORT_STRING_MAX = 0x3F;
 
   /**
@@ -19,38 +19,68 @@ final class VariantWriter {
    * @param nameId the ID of a field's name; 0 for an element
    * @param start the value of {@link #length} before it was appended
    */
-  record Child(int nameId, int start) {}
+  public record Child(int nameId, int start) {}
 
   private final Map<String, Integer> names = new LinkedHashMap<>();
   private byte[] data = new byte[128];
   private int length;
 
-  int length() {
+  public int length() {
     return length;
   }
 
   /** Returns the ID of a field name, and adds the name to the dictionary if it is new. */
-  int nameId(String name) {
+  public int nameId(String name) {
     return names.computeIfAbsent(name, added -> names.size());
   }
 
-  void primitive(int type) {
+  private void primitive(int type) {
     number(VariantHeader.of(VariantHeader.PRIMITIVE, type), 1);
   }
 
-  void integer(long value) {
+  public void nullValue() {
+    primitive(VariantHeader.NULL);
+  }
+
+  public void bool(boolean value) {
+    primitive(value ? VariantHeader.TRUE : VariantHeader.FALSE);
+  }
+
+  /**
+   * Appends a value of another variant.
+   *
+   * @param depth the level of the value in this variant, from 1
+   * @throws VariantException if the result would have too many levels
+   */
+  public void copy(VariantReader source, int at, int depth) {
+    if (!source.isContainer(at)) {
+      bytes(source.encoded(at));
+      return;
+    }
+    int count = source.checkedCount(at, depth);
+    boolean object = source.kind(at) == VariantKind.OBJECT;
+    int start = length;
+    List<Child> children = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      children.add(new Child(object ? nameId(source.name(at, i)) : 0, length));
+      copy(source, source.child(at, i), depth + 1);
+    }
+    container(object, start, children);
+  }
+
+  public void integer(long value) {
     int log = value == (byte) value ? 0 : value == (short) value ? 1 : value == (int) value ? 2 : 3;
     primitive(VariantHeader.INT8 + log);
     number(value, 1 << log);
   }
 
-  void floating(double value) {
+  public void floating(double value) {
     primitive(VariantHeader.DOUBLE);
     number(Double.doubleToLongBits(value), 8);
   }
 
   /** Appends a decimal whose precision and scale are at most 38. */
-  void decimal(BigDecimal value) {
+  public void decimal(BigDecimal value) {
     int digits = Math.max(value.precision(), value.scale());
     int log = digits <= 9 ? 0 : digits <= 18 ? 1 : 2;
     primitive(VariantHeader.DECIMAL32 + log);
@@ -61,7 +91,7 @@ final class VariantWriter {
     }
   }
 
-  void string(String value) {
+  public void string(String value) {
     byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
     if (utf8.length <= SHORT_STRING_MAX) {
       number(VariantHeader.of(VariantHeader.SHORT_STRING, utf8.length), 1);
@@ -78,7 +108,7 @@ final class VariantWriter {
    *
    * @param children for an object, in the order of their names
    */
-  void container(boolean object, int start, Collection<Child> children) {
+  public void container(boolean object, int start, Collection<Child> children) {
     byte[] values = Arrays.copyOfRange(data, start, length);
     length = start;
     int large = children.size() > 0xFF ? 1 : 0;
@@ -95,11 +125,11 @@ final class VariantWriter {
     bytes(values);
   }
 
-  byte[] value() {
+  public byte[] value() {
     return Arrays.copyOf(data, length);
   }
 
-  byte[] metadata() {
+  public byte[] metadata() {
     List<byte[]> encoded = new ArrayList<>();
     names.keySet().forEach(name -> encoded.add(name.getBytes(StandardCharsets.UTF_8)));
     int total = encoded.stream().mapToInt(name -> name.length).sum();

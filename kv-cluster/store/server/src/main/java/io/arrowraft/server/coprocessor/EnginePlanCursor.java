@@ -8,11 +8,12 @@ import io.arrowraft.coprocessor.engine.cancellation.ExecutionCancelled;
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.output.EncodedBatch;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.runtime.InvariantViolation;
@@ -45,6 +46,7 @@ final class EnginePlanCursor implements PlanCursor {
   private final PlanMemory memory;
   private final JoinTables.Lease joins;
   private final boolean descending;
+  private final WarningLog warnings = new WarningLog();
   private long sentBytes;
   private CoprocessorExecutor executor;
 
@@ -88,6 +90,7 @@ final class EnginePlanCursor implements PlanCursor {
         executor = CoprocessorExecutor.open(plan, tables, source, allocator, limits, memory);
       }
       Optional<EncodedBatch> batch = executor.next(FILLS_PER_PIECE);
+      warnings.addAll(executor.takeWarnings());
       return batch.isPresent() ? piece(batch.get()) : ended(executor.outcome());
     } catch (MemoryLimitExceeded exceeded) {
       throw new PlanRejectedException("MEMORY_LIMIT_EXCEEDED: " + exceeded.getMessage());
@@ -96,7 +99,7 @@ final class EnginePlanCursor implements PlanCursor {
     } catch (ExecutionCancelled cancelled) {
       throw new ReadCancelledException();
     } catch (EvaluationException failed) {
-      throw new PlanRejectedException(failed.error());
+      throw new PlanRejectedException(failed);
     } catch (CorruptRowException corrupt) {
       throw new PlanRejectedException("CORRUPT_ROW: " + corrupt.getMessage());
     } catch (UnsupportedVariantException unsupported) {
@@ -165,6 +168,11 @@ final class EnginePlanCursor implements PlanCursor {
   @Override
   public Cost cost() {
     return source.cost();
+  }
+
+  @Override
+  public WarningLog.Contents takeWarnings() {
+    return warnings.drain();
   }
 
   private void closeExecutor() {

@@ -1,6 +1,7 @@
 package io.arrowraft.server.coprocessor;
 
 import com.google.protobuf.ByteString;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.storage.mvcc.LockedKey;
 import java.util.Objects;
@@ -75,6 +76,11 @@ interface PlanCursor extends AutoCloseable {
   StepResult next();
 
   Cost cost();
+
+  /** Returns the warnings since the previous call. */
+  default WarningLog.Contents takeWarnings() {
+    return WarningLog.Contents.EMPTY;
+  }
 
   @Override
   void close();

@@ -1,5 +1,7 @@
 package io.arrowraft.server.coprocessor;
 
+import io.arrowraft.function.Warning;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.proto.coprocessor.PlanDetails;
 import io.arrowraft.proto.coprocessor.Response;
@@ -208,7 +210,7 @@ final class PlanExecution {
       return true;
     }
     if (piece instanceof PlanCursor.StepResult.Confirmed settled) {
-      sink.send(Response.newBuilder().setRange(settled.covered()).build());
+      sink.send(withWarnings().setRange(settled.covered()).build());
       return true;
     }
     Response details = details(cursor.cost());
@@ -221,6 +223,19 @@ final class PlanExecution {
     }
     sink.complete();
     return false;
+  }
+
+  /** Starts a response that confirms a range, with the warnings of its rows. */
+  private Response.Builder withWarnings() {
+    WarningLog.Contents warnings = cursor.takeWarnings();
+    Response.Builder response = Response.newBuilder().setOmittedWarnings(warnings.omitted());
+    for (Warning warning : warnings.kept()) {
+      response
+          .addWarningsBuilder()
+          .setCondition(warning.condition().number())
+          .setMessage(warning.message());
+    }
+    return response;
   }
 
   private static Response confirmation(KeyRange covered, Response details) {
@@ -301,6 +316,6 @@ final class PlanExecution {
             .setLacksChunks(cost.lacksChunks())
             .setFreshnessNs(freshnessNanos)
             .setConfVer(snapshot.region().getRegionEpoch().getConfVer());
-    return Response.newBuilder().setExecDetailsV2(execution).setPlanDetails(plan).build();
+    return withWarnings().setExecDetailsV2(execution).setPlanDetails(plan).build();
   }
 }

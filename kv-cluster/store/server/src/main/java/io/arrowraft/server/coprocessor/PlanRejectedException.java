@@ -1,7 +1,7 @@
 package io.arrowraft.server.coprocessor;
 
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.PlanRequest;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.proto.coprocessor.Response;
 
 /** Thrown when a plan cannot be executed as requested. */
@@ -19,8 +19,8 @@ public final class PlanRejectedException extends RuntimeException {
     this(message, 0);
   }
 
-  PlanRejectedException(EvaluationError error) {
-    this(error + ": " + error.text(), error.number());
+  PlanRejectedException(EvaluationException failure) {
+    this(failure.getMessage(), failure.error().number());
   }
 
   private PlanRejectedException(String message, int planError) {

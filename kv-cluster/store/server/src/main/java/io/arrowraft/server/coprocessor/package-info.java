@@ -27,8 +27,8 @@
  *   <li>A rejection is a single response with {@code region_error} or {@code other_error}. An error
  *       that cannot be expressed in a response closes the stream with a status. If evaluation fails
  *       for a row, {@code plan_error} holds the number of the {@link
- *       io.arrowraft.coprocessor.plan.EvaluationError}; the message is not meant to be parsed. For
- *       a cancelled query, it is {@code PlanRequest.QUERY_CANCELLED}.
+ *       io.arrowraft.function.EvaluationError}; the message is not meant to be parsed. For a
+ *       cancelled query, it is {@code PlanRequest.QUERY_CANCELLED}.
  *   <li>A plan may omit the rows of a join's build side if an earlier request has sent them to the
  *       same store. If the store no longer has them, {@code plan_error} is {@code
  *       PlanRequest.BUILD_SIDE_MISSING}, and the client repeats the request with the rows.

@@ -16,10 +16,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.arrowraft.coprocessor.plan.EvaluationError;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.EvaluationError;
 import io.arrowraft.proto.coprocessor.BatchRequest;
 import io.arrowraft.proto.coprocessor.BatchResponse;
 import io.arrowraft.proto.coprocessor.RegionInfo;

@@ -15,10 +15,10 @@ import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
-import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.RpcStatus;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** Tests valid plans that would consume all of a store's memory or threads. */
 class ExpensivePlansTest {
   private static final Expression NUMBER = column(0, DataType.BIGINT);
-  private static final Expression DIGITS = call(ScalarFunction.TEXT_OF, DataType.STRING, NUMBER);
+  private static final Expression DIGITS = call("text_of", DataType.STRING, NUMBER);
 
   /**
    * A plan whose LIKE predicate takes 10<sup>12</sup> steps for a single row, so only a
@@ -45,10 +45,9 @@ class ExpensivePlansTest {
   private static final PlanRequest ENDLESS =
       countWhere(
           predicate(
-              ScalarFunction.LIKE,
+              new LibraryCallee("like"),
               Literal.of("a".repeat(2_000_000)),
-              Literal.of("%" + "a".repeat(1_000_000) + "b"),
-              Literal.of("!")));
+              Literal.of("%" + "a".repeat(1_000_000) + "b")));
 
   private final CoprocessorFixture table = new CoprocessorFixture();
 
@@ -80,7 +79,7 @@ class ExpensivePlansTest {
               new PlanStep.Projection(
                   List.of(
                       new Call(
-                          ScalarFunction.CONCAT,
+                          new LibraryCallee("concat"),
                           Collections.nCopies(8, string),
                           DataType.STRING))));
     }
@@ -143,8 +142,7 @@ class ExpensivePlansTest {
   void keepsMemoryOfUnreadBatchReservedUntilCancelledCallEnds() {
     table.load();
     long before = reservedBytes();
-    Expression large =
-        call(ScalarFunction.CONCAT, DataType.STRING, DIGITS, Literal.of("x".repeat(2 << 20)));
+    Expression large = call("concat", DataType.STRING, DIGITS, Literal.of("x".repeat(2 << 20)));
     RecordingStream<Response> stalled = new RecordingStream<>(1);
     TestCall call = new TestCall();
     table.open(

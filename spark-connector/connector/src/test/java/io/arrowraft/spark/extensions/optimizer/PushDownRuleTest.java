@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.spark.RuleTestBase;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.optimizer.PushDownRule;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.DataType;
+import io.arrowraft.table.MySqlType;
+import io.arrowraft.table.TableName;
+import io.arrowraft.table.TableSchema;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
@@ -42,6 +48,58 @@ class PushDownRuleTest extends RuleTestBase {
     assertThat(scans(plan).get(0).readSchema().fieldNames()).containsExactly("id");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "name RLIKE '^[a-c]+$'",
+        "regexp_extract(name, '@(.+)') = 'a'",
+        "regexp_replace(name, '[0-9]', '') = 'a'",
+        "split_part(name, '/', -1) = 'a'",
+        "substring_index(name, '/', 2) = 'a'",
+        "instr(name, 'a') < locate('b', name, 2)",
+        "concat_ws('-', replace(name, 'a'), hex(id)) = 'a'",
+        "left(name, 2) = right(name, 2)",
+        "name ILIKE '%a_b'"
+      })
+  void pushesFiltersWithStringFunctions(String condition) {
+    assertThat(Trees.nodes(pushed("SELECT id FROM customers WHERE " + condition), Filter.class))
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "get_json_object(name, '$.a[0]') = 'x'",
+        "id div 25 = 1",
+        "CAST(id > 1 AS INT) < id",
+        "rint(id / 3) = 2",
+        "7 IN (id, length(name))"
+      })
+  void pushesFiltersWithJsonAndNumericFunctions(String condition) {
+    assertThat(Trees.nodes(pushed("SELECT id FROM customers WHERE " + condition), Filter.class))
+        .isEmpty();
+  }
+
+  @Test
+  void readsGetJsonObjectOnAMySqlColumnAsAColumn() {
+    Column props =
+        Column.of(2, "props", DataType.VARIANT, true)
+            .withMySqlType(Optional.of(new MySqlType("json", List.of(), false)));
+    TableSchema events =
+        TableSchema.builder(20, TableName.parse("shop.events"))
+            .required("id", DataType.BIGINT)
+            .column(props)
+            .primaryKey("id")
+            .build();
+    cluster.add(events, List.of(), 1, 200L << 20);
+    String device = "SELECT get_json_object(props, '$.device')";
+
+    assertThat(scanOf("events", plan(device + ", count(*) FROM events GROUP BY 1").optimizedPlan()))
+        .contains("columns=[props:$.device]", "group by [");
+    assertThat(scanOf("events", plan(device + " FROM events").optimizedPlan()))
+        .contains("columns=[props:$.device]");
+  }
+
   @Test
   void leavesOnlyUnsupportedConjunctsInSparkFilter() {
     LogicalPlan plan = pushed("SELECT id FROM customers WHERE name LIKE '%a_b%' AND sin(id) > 0");
@@ -62,13 +120,14 @@ class PushDownRuleTest extends RuleTestBase {
         "MERGE INTO customers USING (SELECT id AS k FROM range(3)) ON id = k AND %s WHEN MATCHED THEN DELETE"
       })
   void keepsTheOrderOfConjunctsThatSparkEvaluates(String statement) {
-    String conjuncts = "name RLIKE '^1' AND id > 5 AND CAST(name AS INT) > 1 AND length(name) < 9";
+    String conjuncts =
+        "name RLIKE '^1++' AND id > 5 AND CAST(name AS INT) > 1 AND length(name) < 9";
 
     LogicalPlan plan = plan(statement.formatted(conjuncts)).optimizedPlan();
 
     assertThat(Trees.nodes(plan, Filter.class))
         .map(filter -> Trees.sql(filter.condition()))
-        .contains("(RLIKE(name, '^1') AND (CAST(name AS INT) > 1))");
+        .contains("(RLIKE(name, '^1++') AND (CAST(name AS INT) > 1))");
     assertThat(scanOf("customers", plan)).contains("(id > 5)", "CHAR_LENGTH(name)");
   }
 
@@ -122,6 +181,29 @@ class PushDownRuleTest extends RuleTestBase {
           """)
   void explainShowsWhyAggregateWasNotPushedDown(String query, String reason) {
     assertThat(scanOf("lines", pushed("SELECT " + query))).contains("pushed aggregates=[]", reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "window, count(*), sum(price) FROM timed GROUP BY window(at, '1 day')",
+        "window.start, flag, count(DISTINCT pieces) FROM timed GROUP BY window(at, '7 hours'), flag",
+        "date_trunc('week', at), count(*) FROM timed WHERE at + INTERVAL 1 MONTH > '1970-02-02' GROUP BY 1",
+        "date_format(at, 'yyyy-MM-dd HH:00'), max(price) FROM timed GROUP BY 1",
+        "timestamp(from_unixtime(unix_timestamp(at) - unix_timestamp(at) % 86400)), count(*) FROM timed GROUP BY 1"
+      })
+  void groupsByTimeBucketsInTheStores(String query) {
+    session.conf().set("spark.sql.session.timeZone", "Europe/Berlin");
+    session.conf().set("spark.sql.shuffle.partitions", 1);
+    String sql =
+        "WITH timed AS (SELECT *, timestamp_micros(order_id % 1000 * 3000000000) AS at FROM lines) SELECT "
+            + query;
+    assertThat(scanOf("lines", plan(sql).optimizedPlan())).contains("group by [");
+    List<Row> groups = session.sql(sql).collectAsList();
+    option("pushdown.aggregates", "false");
+    assertThat(groups)
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(session.sql(sql).collectAsList());
   }
 
   @Test

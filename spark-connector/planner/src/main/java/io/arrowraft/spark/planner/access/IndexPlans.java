@@ -5,6 +5,8 @@ import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScanColumn;
 import io.arrowraft.coprocessor.plan.TableScan;
+import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;
+import io.arrowraft.spark.planner.pushdown.PlanningSession;
 import io.arrowraft.spark.planner.pushdown.ScanPlan;
 import io.arrowraft.spark.planner.pushdown.TikvOrder;
 import io.arrowraft.table.Column;
@@ -35,9 +37,14 @@ record IndexPlans(TableSchema schema, IndexSchema index) {
         : Optional.empty();
   }
 
-  /** Returns the conditions that can be evaluated on index entries alone. */
+  /**
+   * Returns the conditions that can be evaluated on index entries alone. One that can fail is left
+   * to the rows, because a condition on other columns may guard it.
+   */
   List<Expression> covered(List<Expression> conditions) {
+    FunctionCallTranslator calls = new FunctionCallTranslator(PlanningSession.current());
     return conditions.stream()
+        .filter(each -> !calls.canFail(each))
         .filter(each -> covering(filtered(List.of(each))).isPresent())
         .toList();
   }

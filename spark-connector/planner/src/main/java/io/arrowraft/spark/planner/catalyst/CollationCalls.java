@@ -1,37 +1,28 @@
 package io.arrowraft.spark.planner.catalyst;
 
+import io.arrowraft.function.text.CollationFunctions;
 import io.arrowraft.table.collation.Collation;
-import io.arrowraft.table.evaluation.LetterCase;
 import java.util.List;
 import java.util.Optional;
-import org.apache.spark.sql.catalyst.expressions.Cast;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.Lower;
 import org.apache.spark.sql.catalyst.expressions.PrettyAttribute;
-import org.apache.spark.sql.catalyst.expressions.Upper;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StringType;
-import org.apache.spark.unsafe.types.UTF8String;
-import scala.Option;
 
 /**
  * The Catalyst expressions that evaluate a {@link Collation}, which Spark does not have. Their
- * operands are binary strings, and the stores can evaluate them. Generated code calls the static
- * methods that take Spark's values.
+ * operands are binary strings, and the stores can evaluate them.
  */
 public final class CollationCalls {
-  public static final String SORT_KEY = "sortKey";
-  public static final String FOLD = "fold";
-  public static final String SIMPLE_UPPER = "simpleUpper";
-  public static final String SIMPLE_LOWER = "simpleLower";
+  public static final String SORT_KEY = CollationFunctions.SORT_KEY;
+  public static final String FOLD = CollationFunctions.FOLD;
 
-  private static final List<Collation> COLLATIONS = List.of(Collation.values());
-  private static final List<UTF8String> NAMES =
-      COLLATIONS.stream().map(each -> UTF8String.fromString(each.sqlName())).toList();
+  private static final Set<String> FUNCTIONS =
+      Set.of(SORT_KEY, FOLD, CollationFunctions.FOLD_PATTERN);
 
   private CollationCalls() {}
 
@@ -52,37 +43,25 @@ public final class CollationCalls {
   /** See {@link Collation#foldPattern}. */
   public static Expression foldedPattern(Expression pattern, char escape, Collation collation) {
     Expression escapeCode = new Literal((int) escape, DataTypes.IntegerType);
-    return call("foldPattern", DataTypes.StringType, pattern, name(collation), escapeCode);
-  }
-
-  /** Returns MySQL's {@code UPPER} or {@code LOWER}, which map one character to one. */
-  public static Expression inCase(Expression text, boolean upper) {
-    Expression plain = isBinaryString(text.dataType()) ? text : withoutCollation(text);
-    return call(upper ? SIMPLE_UPPER : SIMPLE_LOWER, DataTypes.StringType, plain);
-  }
-
-  /** Replaces a result of {@link #inCase} with the closest function of Spark. */
-  private static Expression withSparkCase(Expression node) {
-    return switch (methodOf(node)) {
-      case SIMPLE_UPPER -> new Upper(node.children().head());
-      case SIMPLE_LOWER -> new Lower(node.children().head());
-      default -> node;
-    };
+    return call(
+        CollationFunctions.FOLD_PATTERN,
+        DataTypes.StringType,
+        pattern,
+        name(collation),
+        escapeCode);
   }
 
   /**
-   * Returns the method that an expression calls, or an empty string if it is not one of these
+   * Returns the function that an expression calls, or an empty string if it is not one of these
    * expressions.
    */
   public static String methodOf(Expression node) {
-    return node instanceof StaticInvoke call && call.staticObject() == CollationCalls.class
-        ? call.functionName()
-        : "";
+    return node instanceof LibraryCall call && FUNCTIONS.contains(call.name()) ? call.name() : "";
   }
 
   /** Returns the collation of a sort key or of a folded string. */
   public static Collation collationOf(Expression call) {
-    return named((UTF8String) call.children().apply(1).eval(null));
+    return Collation.named(call.children().apply(1).eval(null).toString()).orElseThrow();
   }
 
   /** Returns the collation that keys and the SQL server apply to a type with a Spark collation. */
@@ -102,14 +81,10 @@ public final class CollationCalls {
     return type instanceof StringType && !isBinaryString(type);
   }
 
-  private static Expression withoutCollation(Expression text) {
-    return new Cast(text, DataTypes.StringType, Option.empty());
-  }
-
   /** Replaces one of these expressions with its short form for {@code EXPLAIN}. */
   static Expression readable(Expression node) {
-    if (methodOf(node).isEmpty() || node.children().size() == 1) {
-      return withSparkCase(node);
+    if (methodOf(node).isEmpty()) {
+      return node;
     }
     Expression text = node.children().head();
 
@@ -123,39 +98,12 @@ public final class CollationCalls {
         text.sql() + " COLLATE " + collationOf(node).sqlName(), node.dataType());
   }
 
-  private static Expression name(Collation collation) {
-    return new Literal(NAMES.get(COLLATIONS.indexOf(collation)), DataTypes.StringType);
+  /** Returns the argument by which a library function receives a collation. */
+  public static Expression name(Collation collation) {
+    return Literal.create(collation.sqlName(), DataTypes.StringType);
   }
 
-  private static Collation named(UTF8String name) {
-    return COLLATIONS.get(NAMES.indexOf(name));
-  }
-
-  private static Expression call(String method, DataType type, Expression... arguments) {
-    return Trees.staticCall(CollationCalls.class, method, type, List.of(arguments));
-  }
-
-  public static byte[] sortKey(UTF8String text, UTF8String collation) {
-    return named(collation).sortKey(text.getBytes());
-  }
-
-  public static UTF8String fold(UTF8String text, UTF8String collation) {
-    return UTF8String.fromString(named(collation).fold(text.toString()));
-  }
-
-  public static UTF8String foldPattern(UTF8String pattern, UTF8String collation, int escape) {
-    return UTF8String.fromString(named(collation).foldPattern(pattern.toString(), escape));
-  }
-
-  public static UTF8String simpleUpper(UTF8String text) {
-    return text.isFullAscii()
-        ? text.toUpperCaseAscii()
-        : UTF8String.fromString(LetterCase.simpleUpper(text.toString()));
-  }
-
-  public static UTF8String simpleLower(UTF8String text) {
-    return text.isFullAscii()
-        ? text.toLowerCaseAscii()
-        : UTF8String.fromString(LetterCase.simpleLower(text.toString()));
+  private static Expression call(String function, DataType type, Expression... arguments) {
+    return LibraryCall.of(function, type, List.of(arguments));
   }
 }

@@ -4,6 +4,7 @@ import io.arrowraft.catalog.AsyncClient;
 import io.arrowraft.client.error.ArrowraftException;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.coprocessor.read.RegionSlice;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
@@ -188,7 +189,7 @@ public class ConnectedReader implements ReadableCluster {
 
   @Override
   public BatchSource batches(TikvReadOptions options) {
-    BatchSource stores =
+    StoreBatchSource source =
         new StoreBatchSource(
             location,
             options.prefetchBatches(),
@@ -197,10 +198,17 @@ public class ConnectedReader implements ReadableCluster {
             host.regionsPerTask().orElse(0),
             host.acceptsDictionaries(),
             host.query().orElse(null));
+    BatchSource stores =
+        host.warnings().<BatchSource>map(log -> task -> source.open(task, log)).orElse(source);
     return host.uncommitted()
         .<BatchSource>map(
             rows ->
-                task -> rows.open(task, stores, SharedClients.instance().to(location).allocator()))
+                task ->
+                    rows.open(
+                        task,
+                        stores,
+                        SharedClients.instance().to(location).allocator(),
+                        host.warnings().orElseGet(WarningLog::new)))
         .orElse(stores);
   }
 

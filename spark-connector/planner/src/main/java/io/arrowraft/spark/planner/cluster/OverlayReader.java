@@ -9,13 +9,14 @@ import io.arrowraft.coprocessor.engine.output.EncodedBatch;
 import io.arrowraft.coprocessor.engine.source.EncodedRowBatch;
 import io.arrowraft.coprocessor.engine.source.FillResult;
 import io.arrowraft.coprocessor.engine.source.RowSource;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.BatchDecoder;
 import io.arrowraft.coprocessor.read.ReadBatch;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.coprocessor.read.TableReader;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.kv.txn.KeyChange;
 import io.arrowraft.table.error.CorruptRowException;
 import io.arrowraft.table.variant.UnsupportedVariantException;
@@ -38,6 +39,7 @@ final class OverlayReader implements TableReader {
   private final RowSource written;
   private final BufferAllocator allocator;
   private final MemoryAccount memory;
+  private final WarningLog warnings;
 
   // Both are null until the stores have returned their last batch.
   private @Nullable BatchDecoder decoder;
@@ -53,8 +55,10 @@ final class OverlayReader implements TableReader {
       List<KeyChange> writes,
       BufferAllocator allocator,
       MemoryAccount memory,
-      Runnable checkCancelled) {
+      Runnable checkCancelled,
+      WarningLog warnings) {
     this.plan = plan;
+    this.warnings = warnings;
     this.stored = stored;
     this.written = new WrittenRows(writes.iterator(), checkCancelled);
     this.allocator = allocator;
@@ -89,6 +93,7 @@ final class OverlayReader implements TableReader {
     while (batch.isEmpty() && executor.outcome() instanceof ExecutionOutcome.PartialResult) {
       batch = executor.next();
     }
+    warnings.addAll(executor.takeWarnings());
     return batch;
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.planner.cluster;
 
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -42,6 +43,11 @@ public interface ScanHost {
    * and runs its tasks in this process.
    */
   default Optional<UncommittedRows> uncommitted() {
+    return Optional.empty();
+  }
+
+  /** Returns the log for the warnings of all scans, or empty if each task looks up its own. */
+  default Optional<WarningLog> warnings() {
     return Optional.empty();
   }
 

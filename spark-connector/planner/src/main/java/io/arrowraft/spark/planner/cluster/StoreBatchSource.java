@@ -7,6 +7,7 @@ import io.arrowraft.coprocessor.read.IndexLookupReader;
 import io.arrowraft.coprocessor.read.ReadLimits;
 import io.arrowraft.coprocessor.read.ReadRequest;
 import io.arrowraft.coprocessor.read.TableReader;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.kv.coprocessor.ReplicaRouting;
@@ -46,16 +47,21 @@ record StoreBatchSource(
 
   @Override
   public TableReader open(ReadTask task) {
-    TableReader scan = new ClusterFailures.Reader(ClusterFailures.translated(() -> reader(task)));
+    return open(task, TaskWarnings.current());
+  }
+
+  TableReader open(ReadTask task, WarningLog warnings) {
+    TableReader scan =
+        new ClusterFailures.Reader(ClusterFailures.translated(() -> reader(task, warnings)));
     return task.lookupPlan().length == 0
         ? scan
         : new IndexLookupReader(
             TableKeys.tableIdOf(task.ranges().get(0)).orElseThrow(),
             scan,
-            rows -> open(ReadTask.of(task.lookupPlan(), rows, task.timestamp())));
+            rows -> open(ReadTask.of(task.lookupPlan(), rows, task.timestamp()), warnings));
   }
 
-  private TableReader reader(ReadTask task) {
+  private TableReader reader(ReadTask task, WarningLog warnings) {
     PlanRequest plan =
         PlanCodec.decode(task.plan()).withAcceptsDictionaries(dictionaries && !task.ofIndex());
     ReadLimits limits =
@@ -82,6 +88,7 @@ record StoreBatchSource(
                     ? limits.withStreamsFirst(CHEAP_STREAMS).withStreamsMax(CHEAP_STREAMS)
                     : limits,
                 routing,
-                query == null ? SparkCallers.currentQuery() : query));
+                query == null ? SparkCallers.currentQuery() : query,
+                warnings));
   }
 }

@@ -3,6 +3,7 @@ package io.arrowraft.spark.planner.cluster;
 import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.read.TableReader;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.kv.txn.KeyChange;
@@ -81,7 +82,8 @@ public final class UncommittedRows {
   }
 
   /** Starts a table scan that sees these rows. */
-  TableReader open(ReadTask task, BatchSource stores, BufferAllocator allocator) {
+  TableReader open(
+      ReadTask task, BatchSource stores, BufferAllocator allocator, WarningLog warnings) {
     List<KeyRange> ranges = task.keyRanges();
     List<KeyChange> own = ranges.stream().flatMap(range -> within(range).stream()).toList();
     if (own.isEmpty()) {
@@ -95,6 +97,7 @@ public final class UncommittedRows {
             own,
             allocator,
             memory,
-            checkCancelled));
+            checkCancelled,
+            warnings));
   }
 }

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.planner.error;
 
-import io.arrowraft.coprocessor.plan.EvaluationError;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
 import java.util.Map;
 import org.apache.spark.QueryContext;
 import org.apache.spark.SparkArithmeticException;
@@ -54,6 +55,9 @@ final class ArithmeticErrors {
               null,
               new QueryContext[0],
               "");
+      case DATETIME_OVERFLOW ->
+          exception(error.name(), Map.of("operation", "the result for a row is out of range"));
+      default -> TikvException.wrap(TikvException.Code.READ_FAILED, new EvaluationException(error));
     };
   }
 

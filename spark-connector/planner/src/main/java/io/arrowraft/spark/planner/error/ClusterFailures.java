@@ -8,6 +8,7 @@ import io.arrowraft.coprocessor.read.ReadBatch;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.coprocessor.read.TableReader;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.spark.planner.error.TikvException.Code;
@@ -75,12 +76,16 @@ public final class ClusterFailures {
     if (failure instanceof PdException placement) {
       return TikvException.wrap(codeOf(placement), placement);
     }
+    if (failure instanceof EvaluationException failed && failed.error().isOfSpark()) {
+      return ArithmeticErrors.of(failed.error());
+    }
     if (failure instanceof ReadFailedException read) {
       if (read.code() == ReadFailedException.Code.QUERY_CANCELLED) {
         return TikvException.wrap(Code.QUERY_CANCELLED, read);
       }
       return read.evaluationError()
-          .<RuntimeException>map(ArithmeticErrors::of)
+          .map(
+              error -> translate(new EvaluationException(error, String.valueOf(read.getMessage()))))
           .orElseGet(() -> TikvException.wrap(Code.READ_FAILED, read));
     }
     return failure;

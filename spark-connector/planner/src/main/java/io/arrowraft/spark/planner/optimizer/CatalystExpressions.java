@@ -3,10 +3,14 @@ package io.arrowraft.spark.planner.optimizer;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.VariantTargets;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
+import io.arrowraft.spark.planner.catalyst.TransparentWrapper;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;
+import io.arrowraft.spark.planner.pushdown.LibraryCalls;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.pushdown.TikvExpressions;
+import io.arrowraft.spark.planner.pushdown.TimeCalls;
 import io.arrowraft.spark.planner.pushdown.VariantColumns;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
@@ -14,10 +18,8 @@ import io.arrowraft.table.TextType;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.spark.sql.catalyst.expressions.Abs;
 import org.apache.spark.sql.catalyst.expressions.Add;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -27,10 +29,8 @@ import org.apache.spark.sql.catalyst.expressions.Collate;
 import org.apache.spark.sql.catalyst.expressions.Divide;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.GetStructField;
-import org.apache.spark.sql.catalyst.expressions.GetTimeField;
 import org.apache.spark.sql.catalyst.expressions.IsNotNull;
 import org.apache.spark.sql.catalyst.expressions.IsNull;
-import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
 import org.apache.spark.sql.catalyst.expressions.Not;
@@ -40,7 +40,6 @@ import org.apache.spark.sql.catalyst.expressions.Remainder;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
 import org.apache.spark.sql.catalyst.expressions.TaggingExpression;
 import org.apache.spark.sql.catalyst.expressions.TimeZoneAwareExpression;
-import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
 import org.apache.spark.sql.catalyst.util.V2ExpressionBuilder;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.VariantType;
@@ -62,17 +61,6 @@ public final class CatalystExpressions {
    * twice, which doubles the expression size at each level. No valid plan has this many nodes.
    */
   private static final int NODES_MAX = 20_000;
-
-  private static final Map<String, String> COLLATION_FUNCTIONS =
-      Map.of(
-          CollationCalls.SORT_KEY,
-          "SORT_KEY",
-          CollationCalls.FOLD,
-          "FOLD",
-          CollationCalls.SIMPLE_UPPER,
-          "SIMPLE_UPPER",
-          CollationCalls.SIMPLE_LOWER,
-          "SIMPLE_LOWER");
 
   private final Map<ExprId, org.apache.spark.sql.catalyst.expressions.Expression> aliases;
   private final Columns columns;
@@ -130,6 +118,15 @@ public final class CatalystExpressions {
    * @throws NotPushableException if Spark must evaluate it
    */
   public Expression translate(org.apache.spark.sql.catalyst.expressions.Expression node) {
+    Expression translated = operand(node);
+    NotPushableException.unless(
+        translated.type().isScalar() || translated instanceof Expression.PathReference,
+        "stores compute variants only as the arguments of functions");
+    return translated;
+  }
+
+  /** Like {@link #translate}, but also accepts a computed variant. */
+  Expression operand(org.apache.spark.sql.catalyst.expressions.Expression node) {
     NotPushableException.unless(++nodes <= NODES_MAX, "the expression is too large");
     NotPushableException.unless(node.deterministic(), "it is not deterministic");
     NotPushableException.unless(
@@ -140,7 +137,7 @@ public final class CatalystExpressions {
       return translated; // Spark's type may be pruned, and has no field ids
     }
     NotPushableException.unless(
-        translated.type().equals(TikvExpressions.type(node.dataType())),
+        translated.type().equals(resultType(node)),
         "stores would return a different type for " + node.prettyName());
     return translated;
   }
@@ -158,16 +155,24 @@ public final class CatalystExpressions {
         : columns.resolve(column, true);
   }
 
+  /**
+   * Returns the expression of a column that a projection computes, and any other node unchanged.
+   */
+  org.apache.spark.sql.catalyst.expressions.Expression definitionOf(
+      org.apache.spark.sql.catalyst.expressions.Expression node) {
+    return node instanceof Attribute column && aliases.containsKey(column.exprId())
+        ? definitionOf(aliases.get(column.exprId()))
+        : node;
+  }
+
   private Expression ofAnyType(org.apache.spark.sql.catalyst.expressions.Expression node) {
     if (node instanceof Attribute column) {
       return aliases.containsKey(column.exprId())
-          ? translate(aliases.get(column.exprId()))
+          ? operand(aliases.get(column.exprId()))
           : columns.resolve(column, CollationCalls.isBinaryString(column.dataType()));
     }
-    String method = CollationCalls.methodOf(node);
-    if (COLLATION_FUNCTIONS.containsKey(method)) {
-      return calls.of(
-          COLLATION_FUNCTIONS.get(method), arguments(node), FunctionCallTranslator.Mode.ANSI);
+    if (node instanceof TransparentWrapper wrapper) {
+      return operand(wrapper.inner());
     }
     if ((node instanceof Cast || node instanceof Collate)
         && CollationCalls.isBinaryString(node.dataType())
@@ -178,6 +183,14 @@ public final class CatalystExpressions {
     if (access.isPresent()) {
       return variant(access.get());
     }
+    Optional<Expression.PathReference> jsonColumn =
+        JsonAccess.of(node).flatMap(json -> json.column(this));
+    if (jsonColumn.isPresent()) {
+      return jsonColumn.get();
+    }
+    if (node instanceof LibraryCall call) {
+      return TimeCalls.coarsened(call(call.name(), call));
+    }
     if (node instanceof GetStructField field) {
       // Resolve by name, because the ordinal refers to the pruned struct.
       return TikvExpressions.field(
@@ -186,7 +199,9 @@ public final class CatalystExpressions {
     if (node instanceof IsNull || node instanceof IsNotNull) {
       return calls.of(
           node instanceof IsNull ? "IS_NULL" : "IS_NOT_NULL",
-          List.of(bytesOf(node.children().head())),
+          node.children().head().dataType() instanceof VariantType
+              ? arguments(node)
+              : List.of(bytesOf(node.children().head())),
           FunctionCallTranslator.Mode.ANSI);
     }
     if (node instanceof TaggingExpression) {
@@ -194,26 +209,9 @@ public final class CatalystExpressions {
     }
     if (node instanceof Cast cast) {
       DataType to = TikvExpressions.type(cast.dataType());
-      return calls.cast(translate(cast.child()), to, mode(cast.evalMode()), zone(cast));
-    }
-    if (node instanceof GetTimeField field) {
-      Expression local =
-          calls.cast(
-              arguments(node).get(0),
-              DataType.TIMESTAMP_NTZ,
-              FunctionCallTranslator.Mode.ANSI,
-              zone(field));
-      return calls.of(
-          node.prettyName().toUpperCase(Locale.ROOT),
-          List.of(local),
-          FunctionCallTranslator.Mode.ANSI);
-    }
-    if (node instanceof Like like) {
-      Expression escape = Expression.Literal.of(DataType.STRING, String.valueOf(like.escapeChar()));
-      return calls.of(
-          "LIKE",
-          List.of(translate(like.left()), translate(like.right()), escape),
-          FunctionCallTranslator.Mode.ANSI);
+      return NumberNodes.printsPlainDecimal(cast)
+          ? call("text_of", cast)
+          : calls.cast(translate(cast.child()), to, mode(cast.evalMode()), zone(cast));
     }
     if (node instanceof And || node instanceof Or) {
       // Spark's own translation of AND and OR is unreliable; see MistranslationRule.
@@ -223,15 +221,27 @@ public final class CatalystExpressions {
     if (node instanceof Not) {
       return calls.of("NOT", arguments(node), FunctionCallTranslator.Mode.ANSI);
     }
-    if (node instanceof UnaryMinus minus) {
-      return calls.of("-", arguments(node), mode(minus.failOnError()));
-    }
-    if (node instanceof Abs abs) {
-      return calls.of("ABS", arguments(node), mode(abs.failOnError()));
-    }
     return node instanceof BinaryArithmetic arithmetic && hasMode(arithmetic)
         ? calls.of(arithmetic.symbol(), arguments(node), mode(arithmetic.evalMode()))
-        : byConnectorExpression(node);
+        : NodeTranslations.ALL.translate(node, this).orElseGet(() -> byConnectorExpression(node));
+  }
+
+  /** Translates a node to the library function that has the same arguments and result type. */
+  Expression.Call call(String function, org.apache.spark.sql.catalyst.expressions.Expression node) {
+    return LibraryCalls.of(function, resultType(node), arguments(node));
+  }
+
+  /** Translates a node by its connector name, in the mode that the connector expression lacks. */
+  Expression operator(
+      String name, org.apache.spark.sql.catalyst.expressions.Expression node, boolean failOnError) {
+    return calls.of(name, arguments(node), mode(failOnError));
+  }
+
+  /** Stores cannot compare variants, but library functions can return them. */
+  static DataType resultType(org.apache.spark.sql.catalyst.expressions.Expression node) {
+    return node.dataType() instanceof VariantType
+        ? DataType.VARIANT
+        : TikvExpressions.type(node.dataType());
   }
 
   private Expression variant(VariantAccess access) {
@@ -285,8 +295,7 @@ public final class CatalystExpressions {
    * Lets Spark translate a single node, with each argument replaced by a placeholder column named
    * after its position.
    */
-  private Expression byConnectorExpression(
-      org.apache.spark.sql.catalyst.expressions.Expression node) {
+  Expression byConnectorExpression(org.apache.spark.sql.catalyst.expressions.Expression node) {
     var children = Trees.list(node.children());
     var numbered = new ArrayList<>(children);
     for (int i = 0; i < children.size(); i++) {
@@ -308,11 +317,11 @@ public final class CatalystExpressions {
                     () -> new NotPushableException("stores do not support " + node.prettyName())));
   }
 
-  private List<Expression> arguments(org.apache.spark.sql.catalyst.expressions.Expression node) {
-    return Trees.list(node.children()).stream().map(this::translate).toList();
+  List<Expression> arguments(org.apache.spark.sql.catalyst.expressions.Expression node) {
+    return Trees.list(node.children()).stream().map(this::operand).toList();
   }
 
-  private static Optional<ZoneId> zone(TimeZoneAwareExpression node) {
+  static Optional<ZoneId> zone(TimeZoneAwareExpression node) {
     return node.timeZoneId().isDefined() ? Optional.of(node.zoneId()) : Optional.empty();
   }
 

@@ -94,7 +94,11 @@ public final class PushDownRule extends Rule<LogicalPlan> {
       }
       try {
         var translated = CatalystExpressions.condition(condition, input, scan.calls());
-        scan.filter(VariantColumns.relaxed(translated));
+        if (!input.filtered() && remaining.get(0).equals(condition)) {
+          scan.filterInOrder(VariantColumns.relaxed(translated));
+        } else {
+          scan.filter(VariantColumns.relaxed(translated));
+        }
         if (VariantColumns.isStrict(translated)) {
           scan.explain(
               "recheck of " + Trees.sql(condition),

@@ -20,7 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.TimestampType;
 
 /**
  * Collects the distinct grouping keys and partial aggregates that a {@link SplitAggregate} requests
@@ -80,6 +84,19 @@ final class StoreAggregateBuilder {
   }
 
   /**
+   * Returns whether stores cannot compute a key, but get about the same groups from its operands: a
+   * struct, such as the result of {@code window}, or a string that is cast to a timestamp.
+   */
+  private static boolean groupsLikeItsOperands(
+      org.apache.spark.sql.catalyst.expressions.Expression key) {
+    return !key.foldable()
+        && (key instanceof CreateNamedStruct
+            || (key instanceof Cast cast
+                && cast.child().dataType() instanceof StringType
+                && cast.dataType() instanceof TimestampType));
+  }
+
+  /**
    * Adds a grouping key and returns its attribute. Stores group strings by their bytes, and Spark
    * merges those groups.
    */
@@ -88,6 +105,10 @@ final class StoreAggregateBuilder {
     if (CollationCalls.methodOf(value).equals(CollationCalls.SORT_KEY)) {
       return CollationCalls.sortKeyOf(
           key(value.children().head()), CollationCalls.collationOf(value));
+    }
+    var definition = expressions.definitionOf(value);
+    if (groupsLikeItsOperands(definition)) {
+      return definition.mapChildren(operand -> operand.foldable() ? operand : key(operand));
     }
     Attribute column =
         keys.computeIfAbsent(
@@ -135,7 +156,11 @@ final class StoreAggregateBuilder {
   /** Returns whether the values include the entire primary key and are therefore unique. */
   boolean includePrimaryKey(List<org.apache.spark.sql.catalyst.expressions.Expression> values) {
     return !primaryKey.isEmpty()
-        && values.stream().map(this::bytesOf).toList().containsAll(primaryKey);
+        && values.stream()
+            .filter(value -> !groupsLikeItsOperands(expressions.definitionOf(value)))
+            .map(this::bytesOf)
+            .toList()
+            .containsAll(primaryKey);
   }
 
   PlanStep.PartialAggregation step() {

@@ -53,8 +53,11 @@ record VariantAccess(
               !cast.evalMode().equals(EvalMode.TRY()),
               cast.timeZoneId().get());
     }
-    return Optional.ofNullable(access)
-        .filter(found -> (Boolean) SQLConf.get().getConf(SQLConf.PUSH_VARIANT_INTO_SCAN()));
+    return Optional.ofNullable(access).filter(found -> isEnabled());
+  }
+
+  static boolean isEnabled() {
+    return (Boolean) SQLConf.get().getConf(SQLConf.PUSH_VARIANT_INTO_SCAN());
   }
 
   /**

@@ -44,7 +44,7 @@ import org.apache.spark.sql.catalyst.rules.Rule;
  *
  * <p>Here {@code n} has the values that the stores cast, and {@code rest} has the others as
  * variants. Spark casts those where the query did, so it fails for exactly the same rows as without
- * this rule.
+ * this rule. A {@link JsonAccess} cannot fail, and becomes a single column.
  */
 public final class VariantExtractionRule extends Rule<LogicalPlan> {
   @Override
@@ -87,7 +87,11 @@ public final class VariantExtractionRule extends Rule<LogicalPlan> {
   }
 
   private static boolean hasAccess(Expression expression) {
-    return expression.exists(part -> VariantAccess.of(part).isPresent());
+    return expression.exists(VariantExtractionRule::isAccess);
+  }
+
+  private static boolean isAccess(Expression node) {
+    return VariantAccess.of(node).isPresent() || JsonAccess.of(node).isPresent();
   }
 
   /** Returns whether an operator can pass on more columns without changing its rows. */
@@ -111,12 +115,11 @@ public final class VariantExtractionRule extends Rule<LogicalPlan> {
   }
 
   private static Expression replaced(Expression part, List<Source> sources) {
-    return VariantAccess.of(part).stream()
-        .flatMap(
-            access ->
-                sources.stream()
-                    .flatMap(
-                        source -> NotPushableException.attempt(() -> source.read(access)).stream()))
+    if (!isAccess(part)) {
+      return part;
+    }
+    return sources.stream()
+        .flatMap(source -> NotPushableException.attempt(() -> source.read(part)).stream())
         .findFirst()
         .orElse(part);
   }
@@ -135,8 +138,17 @@ public final class VariantExtractionRule extends Rule<LogicalPlan> {
     }
 
     /** Returns an equivalent expression over extracted columns. */
-    Expression read(VariantAccess access) {
-      PathReference source = access.source(new CatalystExpressions(input, scan.calls()));
+    Expression read(Expression access) {
+      CatalystExpressions expressions = new CatalystExpressions(input, scan.calls());
+      return VariantAccess.of(access)
+          .map(variant -> readVariant(variant, variant.source(expressions)))
+          .or(
+              () ->
+                  JsonAccess.of(access).flatMap(json -> json.column(expressions)).map(this::column))
+          .orElseThrow(() -> new NotPushableException("the document is not a stored variant"));
+    }
+
+    private Expression readVariant(VariantAccess access, PathReference source) {
       Optional<PathReference> cast = access.cast(source);
       if (cast.isEmpty()) {
         // Spark casts even to VARIANT, which removes the unused field names.

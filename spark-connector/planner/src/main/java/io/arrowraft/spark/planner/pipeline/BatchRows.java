@@ -1,9 +1,9 @@
 package io.arrowraft.spark.planner.pipeline;
 
 import io.arrowraft.coprocessor.engine.BatchExecutor;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.read.ReadFailedException;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.spark.planner.error.ClusterFailures;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;

@@ -1,7 +1,7 @@
 package io.arrowraft.spark.planner.pipeline;
 
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
-import io.arrowraft.coprocessor.engine.vector.EvaluationException;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.scan.PipelineInput;

@@ -324,7 +324,7 @@ final class PipelineExecution implements AutoCloseable {
         work.types(),
         work.steps(),
         work.tables()::get,
-        new ExpressionCompiler(run.ansi, budget, workMeter),
+        new ExpressionCompiler(run.ansi, budget, workMeter, host.warnings()),
         budget,
         work.probes());
   }

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.planner.pipeline;
 
+import io.arrowraft.function.WarningLog;
 import java.util.concurrent.Executor;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -28,6 +29,11 @@ public interface PipelineHost {
 
   /** Throws an exception if the query has been cancelled. Thread-safe. */
   void checkCancelled();
+
+  /** Returns the log for the warnings of expressions. By default, they are discarded. */
+  default WarningLog warnings() {
+    return new WarningLog();
+  }
 
   /** Reports rows that a scan has returned, and may throw to end the run. Thread-safe. */
   default void onReceived(int rows) {}

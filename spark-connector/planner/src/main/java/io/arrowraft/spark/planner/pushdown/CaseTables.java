@@ -1,8 +1,8 @@
 package io.arrowraft.spark.planner.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
-import io.arrowraft.coprocessor.plan.function.text.CaseTable;
-import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.function.text.CaseTable;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.util.CollationSupport;
@@ -27,17 +27,10 @@ final class CaseTables {
     private ToLower() {}
   }
 
-  /** MySQL's mappings. */
-  static final class Simple {
-    static final Expression UPPER = of(CollationCalls::simpleUpper);
-    static final Expression LOWER = of(CollationCalls::simpleLower);
-
-    private Simple() {}
-  }
-
   private static Expression of(UnaryOperator<UTF8String> mapping) {
     return Expression.Literal.of(
         DataType.BINARY,
-        CaseTable.encode(text -> mapping.apply(UTF8String.fromString(text)).toString()));
+        Bytes.wrap(
+            CaseTable.encode(text -> mapping.apply(UTF8String.fromString(text)).toString())));
   }
 }

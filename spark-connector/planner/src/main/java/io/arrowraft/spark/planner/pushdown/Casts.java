@@ -2,10 +2,8 @@ package io.arrowraft.spark.planner.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.coprocessor.plan.function.time.ZoneRulesCodec;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.IntervalType;
-import java.math.BigInteger;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +16,8 @@ final class Casts {
   /** Above this scale, Spark formats small decimals in scientific notation if ANSI mode is off. */
   private static final int PLAIN_SCALE_MAX = 6;
 
-  /** Range of timestamps, in days from 1970. Spark fails for dates beyond it. */
-  private static final BigInteger TIMESTAMP_DAYS = BigInteger.valueOf(100_000_000);
+  /** The library function for the numeric casts that are not operators. */
+  static final String NUMERIC_CAST = "spark.cast";
 
   private Casts() {}
 
@@ -39,15 +37,30 @@ final class Casts {
     if (ScalarFunction.CAST.accepts(List.of(value), to)) {
       return Expression.call(ScalarFunction.CAST, to, value);
     }
+    if (isNumericCast(from, to)) {
+      return Expression.call(NUMERIC_CAST, to, value);
+    }
     if (to.equals(DataType.STRING) && isPrintedPlainly(from)) {
-      return Expression.call(ScalarFunction.TEXT_OF, to, value);
+      return Expression.call("text_of", to, value);
     }
     if (from.equals(DataType.STRING) && to.equals(DataType.BINARY)) {
-      return Expression.call(ScalarFunction.BYTES_OF, to, value);
+      return Expression.call("binary", to, value);
+    }
+    if (from.equals(DataType.TIMESTAMP) && to.equals(DataType.BIGINT)) {
+      return LibraryCalls.of("spark.unix_seconds", value);
     }
     NotPushableException.unless(
         isTime(from) && isTime(to), "stores do not cast " + from.sql() + " to " + to.sql());
-    return ofTime(value, to, zone);
+    return TimeCalls.cast(value, to, zone);
+  }
+
+  /** Excludes DOUBLE to DECIMAL, whose digits depend on the Java version of Spark. */
+  private static boolean isNumericCast(DataType from, DataType to) {
+    if (to.equals(DataType.BOOLEAN)) {
+      return from.isNumeric();
+    }
+    return (from.equals(DataType.BOOLEAN) || from.isFloating())
+        && (to.isInteger() || to.isFloating());
   }
 
   private static boolean isPrintedPlainly(DataType type) {
@@ -57,31 +70,5 @@ final class Casts {
 
   static boolean isTime(DataType type) {
     return List.of(DataType.DATE, DataType.TIMESTAMP, DataType.TIMESTAMP_NTZ).contains(type);
-  }
-
-  private static Expression ofTime(Expression value, DataType to, Optional<ZoneId> zone) {
-    if (to.equals(DataType.DATE)) {
-      return Expression.call(ScalarFunction.DATE_OF, to, of(value, DataType.TIMESTAMP_NTZ, zone));
-    }
-    if (value.type().equals(DataType.DATE)) {
-      NotPushableException.unless(
-          OverflowAnalysis.magnitude(value).compareTo(TIMESTAMP_DAYS) <= 0,
-          "the date may be outside the range of timestamps");
-      if (to.equals(DataType.TIMESTAMP_NTZ)) {
-        return Expression.call(ScalarFunction.MIDNIGHT, to, value);
-      }
-    }
-    ZoneId known = zone.orElseThrow(() -> new NotPushableException("its time zone is not known"));
-    Expression rules =
-        Expression.Literal.of(DataType.BINARY, ZoneRulesCodec.encode(known.getRules()));
-    // With a fixed offset, converting a value to the zone and back restores it.
-    if (known.getRules().isFixedOffset()
-        && value instanceof Expression.Call inverse
-        && inverse.function() == ScalarFunction.AT_ZONE
-        && inverse.arguments().get(0).type().equals(to)
-        && inverse.arguments().get(1).equals(rules)) {
-      return inverse.arguments().get(0);
-    }
-    return Expression.call(ScalarFunction.AT_ZONE, to, value, rules);
   }
 }

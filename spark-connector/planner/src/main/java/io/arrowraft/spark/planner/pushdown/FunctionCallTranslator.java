@@ -37,8 +37,23 @@ public final class FunctionCallTranslator {
    */
   private static final int NEGATED_DIGITS = MathContext.DECIMAL128.getPrecision();
 
-  private static final Set<String> COMPARISONS =
-      Set.of("=", "<>", "<=>", "<", "<=", ">", ">=", "IN");
+  private static final Set<String> COMPARISONS_AND_CHOICES =
+      Set.of(
+          "=",
+          "<>",
+          "<=>",
+          "<",
+          "<=",
+          ">",
+          ">=",
+          "IN",
+          "CASE_WHEN",
+          "COALESCE",
+          "GREATEST",
+          "LEAST");
+
+  /** The functions that return one of their arguments unchanged. */
+  private static final Set<String> SELECTIONS = Set.of("CASE_WHEN", "COALESCE");
 
   private final PlanningSession session;
   private final DecimalTypes decimalTypes;
@@ -58,7 +73,7 @@ public final class FunctionCallTranslator {
           arguments.stream().map(NestedColumns::presence).toList());
     }
     if (!arguments.stream().allMatch(argument -> isOperand(name, argument.type()))) {
-      throw unsupportedTypes(name, arguments);
+      throw LibraryCalls.unsupportedTypes(name, arguments);
     }
     return switch (name) {
       case "ALWAYS_TRUE" -> Expression.Literal.of(true);
@@ -90,21 +105,45 @@ public final class FunctionCallTranslator {
       case "*" -> inMode(arithmetic(ScalarFunction.MULTIPLY, arguments), mode);
       case "/" -> inMode(arithmetic(ScalarFunction.DIVIDE, arguments), mode);
       case "%" -> inMode(arithmetic(ScalarFunction.REMAINDER, arguments), mode);
-      case "ABS" -> absolute(unrounded(rowFunction(name, arguments)), mode);
+      case "ABS" ->
+          failingOnOverflow(unrounded(LibraryCalls.ofConnectorName(name, arguments)), mode);
+      case "DIV" -> failingOnOverflow(LibraryCalls.of("div", arguments), mode);
+      case "&" -> LibraryCalls.of("bitwise_and", arguments);
+      case "|" -> LibraryCalls.of("bitwise_or", arguments);
+      case "^" -> LibraryCalls.of("bitwise_xor", arguments);
+      case "~" -> LibraryCalls.of("bitwise_not", arguments);
       case "ROUND" -> round(arguments.get(0), arguments.get(1));
       case "FLOOR", "CEIL" -> floorOrCeil(name, arguments);
       case "UPPER", "LOWER" -> caseMapping(name, arguments.get(0));
-      case "SIMPLE_UPPER" ->
-          rowFunction("UPPER", List.of(arguments.get(0), CaseTables.Simple.UPPER));
-      case "SIMPLE_LOWER" ->
-          rowFunction("LOWER", List.of(arguments.get(0), CaseTables.Simple.LOWER));
+      case "LPAD", "RPAD" -> padding(name, arguments);
+      case "DAY_OF_YEAR" -> LibraryCalls.of("dayofyear", arguments);
+      case "WEEK" -> LibraryCalls.of("weekofyear", arguments);
+      case "DATE_DIFF" -> LibraryCalls.of("datediff", arguments);
+      case "SUBSTRING" -> substring(arguments);
       case "OVERLAY" -> overlay(arguments);
       case "COALESCE" -> coalesce(arguments);
-      case "GREATEST", "LEAST" -> rowFunction(name, requireInfallible(arguments));
+      case "GREATEST", "LEAST" ->
+          LibraryCalls.ofConnectorName(name, requireTolerableErrors(arguments));
       case "SIN", "COS", "TAN", "COT", "SINH", "COSH", "TANH", "ASINH", "ACOSH", "CBRT" ->
           throw new NotPushableException("the rounding of " + name + " differs between machines");
-      default -> rowFunction(name, arguments);
+      default -> LibraryCalls.ofConnectorName(name, arguments);
     };
+  }
+
+  /** For binary values, Spark's arithmetic can overflow if the position is negative. */
+  private static Expression substring(List<Expression> arguments) {
+    NotPushableException.unless(
+        arguments.get(0).type().equals(DataType.STRING)
+            || (Long) constant(arguments.get(1)).flatMap(Expression.Literal::value).orElse(0L) > 0,
+        "the position in a binary value is not a positive constant");
+    return LibraryCalls.of("spark.substring", arguments);
+  }
+
+  /** Spark may have the memory for a long result, which would fail in a store. */
+  private static Expression padding(String name, List<Expression> arguments) {
+    NotPushableException.unless(
+        isSmallConstant(arguments.get(1)), "the length of " + name + " is not a small constant");
+    return LibraryCalls.ofConnectorName(name, arguments);
   }
 
   /** If the position plus the length overflows, Spark 4.3 saturates and earlier versions wrap. */
@@ -112,7 +151,7 @@ public final class FunctionCallTranslator {
     NotPushableException.unless(
         arguments.stream().skip(2).allMatch(FunctionCallTranslator::isSmallConstant),
         "the position and the length of OVERLAY are not small constants");
-    return rowFunction("OVERLAY", arguments);
+    return LibraryCalls.ofConnectorName("OVERLAY", arguments);
   }
 
   private static boolean isSmallConstant(Expression argument) {
@@ -121,9 +160,14 @@ public final class FunctionCallTranslator {
         && number.shortValue() == number;
   }
 
-  /** Stores treat an interval as an integer, which gives Spark's result only for comparisons. */
+  /** Stores treat an interval as an integer, so their arithmetic would raise other errors. */
   private static boolean isOperand(String function, DataType type) {
-    return type instanceof IntervalType ? COMPARISONS.contains(function) : type.isScalar();
+    if (SELECTIONS.contains(function)) {
+      return !type.isNested();
+    }
+    return type instanceof IntervalType
+        ? COMPARISONS_AND_CHOICES.contains(function)
+        : type.isScalar();
   }
 
   /**
@@ -133,7 +177,10 @@ public final class FunctionCallTranslator {
    */
   public Expression cast(Expression value, DataType to, Mode mode, Optional<ZoneId> zone) {
     Expression cast = Casts.of(value, to, zone);
-    return !cast.equals(value) && cast instanceof Expression.Call call ? inMode(call, mode) : cast;
+    if (cast.equals(value) || !(cast instanceof Expression.Call call)) {
+      return cast;
+    }
+    return call.calls(Casts.NUMERIC_CAST) ? failingOnOverflow(call, mode) : inMode(call, mode);
   }
 
   /**
@@ -149,13 +196,24 @@ public final class FunctionCallTranslator {
     return expression;
   }
 
-  private List<Expression> requireInfallible(List<Expression> expressions) {
-    return expressions.stream().map(this::requireInfallible).toList();
+  /**
+   * Like {@link #requireInfallible}, for an expression that the engine evaluates only after its
+   * guards, and that therefore may fail if the session has {@link PlanningSession#eagerErrors}.
+   */
+  public Expression requireTolerableErrors(Expression expression) {
+    return session.eagerErrors() && !VariantColumns.isStrict(expression)
+        ? expression
+        : requireInfallible(expression);
   }
 
-  private boolean canFail(Expression expression) {
+  private List<Expression> requireTolerableErrors(List<Expression> expressions) {
+    return expressions.stream().map(this::requireTolerableErrors).toList();
+  }
+
+  /** Returns whether an expression can raise an error for some row. */
+  public boolean canFail(Expression expression) {
     return expression instanceof Expression.Call call
-        && ((call.function().canFail(session.ansi()) && overflows.mayOccurIn(call))
+        && ((call.canRaiseError(session.ansi()) && overflows.mayOccurIn(call))
             || call.arguments().stream().anyMatch(this::canFail));
   }
 
@@ -164,10 +222,10 @@ public final class FunctionCallTranslator {
   }
 
   /**
-   * Checks that an ABS call can be pushed down. Outside ANSI mode it must be unable to overflow,
-   * because stores have no ABS that wraps around.
+   * Checks a call of a function that fails on overflow in any mode. Outside ANSI mode, it must be
+   * unable to overflow.
    */
-  private Expression absolute(Expression.Call call, Mode mode) {
+  private Expression failingOnOverflow(Expression.Call call, Mode mode) {
     return mode == Mode.ANSI ? inMode(call, mode) : withoutOverflow(call);
   }
 
@@ -188,15 +246,9 @@ public final class FunctionCallTranslator {
   private static Expression.Call call(
       ScalarFunction function, List<Expression> arguments, DataType result) {
     if (!function.accepts(arguments, result)) {
-      throw unsupportedTypes(function.name(), arguments);
+      throw LibraryCalls.unsupportedTypes(function.name(), arguments);
     }
     return new Expression.Call(function, arguments, result);
-  }
-
-  private static NotPushableException unsupportedTypes(String name, List<Expression> arguments) {
-    return new NotPushableException(
-        "stores do not support %s for argument types %s"
-            .formatted(name, arguments.stream().map(each -> each.type().sql()).toList()));
   }
 
   private static Expression predicate(ScalarFunction function, List<Expression> arguments) {
@@ -217,7 +269,7 @@ public final class FunctionCallTranslator {
 
   private static Expression comparison(ScalarFunction function, List<Expression> arguments) {
     if (arguments.stream().map(each -> each.type().kind()).distinct().count() != 1) {
-      throw unsupportedTypes(function.name(), arguments);
+      throw LibraryCalls.unsupportedTypes(function.name(), arguments);
     }
     return predicate(function, arguments);
   }
@@ -247,15 +299,15 @@ public final class FunctionCallTranslator {
    * such rows.
    */
   private Expression caseWhen(List<Expression> arguments) {
-    requireInfallible(arguments.stream().map(VariantColumns::lenient).toList());
+    requireTolerableErrors(arguments.stream().map(VariantColumns::lenient).toList());
     return call(ScalarFunction.CASE_WHEN, arguments, arguments.get(1).type());
   }
 
   /** Spark always evaluates the first argument, so that may be a cast of a variant. */
   private Expression coalesce(List<Expression> arguments) {
-    requireInfallible(VariantColumns.lenient(arguments.get(0)));
-    requireInfallible(arguments.subList(1, arguments.size()));
-    return rowFunction("COALESCE", arguments);
+    requireTolerableErrors(VariantColumns.lenient(arguments.get(0)));
+    requireTolerableErrors(arguments.subList(1, arguments.size()));
+    return LibraryCalls.ofConnectorName("COALESCE", arguments);
   }
 
   private Expression.Call arithmetic(ScalarFunction function, List<Expression> arguments) {
@@ -265,7 +317,7 @@ public final class FunctionCallTranslator {
       return call(function, arguments, decimalTypes.resultOf(function, first, second).type());
     }
     if (!left.equals(right)) {
-      throw unsupportedTypes(function.name(), arguments);
+      throw LibraryCalls.unsupportedTypes(function.name(), arguments);
     }
     return call(function, arguments, left);
   }
@@ -294,39 +346,16 @@ public final class FunctionCallTranslator {
     NotPushableException.unless(
         !(SparkInternals.FLOOR_CAN_OVERFLOW && arguments.get(0).type().isFloating()),
         "stores clamp a result that this version of Spark reports as an overflow");
-    return rowFunction(name, arguments);
+    return LibraryCalls.ofConnectorName(name, arguments);
   }
 
   private Expression caseMapping(String name, Expression text) {
     NotPushableException.unless(
         session.icuCaseMappings(),
         "without ICU, case conversion depends on each executor's locale");
-    return rowFunction(
+    return LibraryCalls.ofConnectorName(
         name,
         List.of(text, name.equals("UPPER") ? CaseTables.ToUpper.TABLE : CaseTables.ToLower.TABLE));
-  }
-
-  private static Expression.Call rowFunction(String name, List<Expression> arguments) {
-    ScalarFunction function =
-        ScalarFunction.ofName(name)
-            .orElseThrow(() -> new NotPushableException("stores do not support " + name));
-    return function
-        .rowFunction()
-        .flatMap(known -> known.resultOf(arguments.stream().map(Expression::type).toList()))
-        .map(type -> rowCall(function, arguments, type))
-        .orElseThrow(() -> unsupportedTypes(name, arguments));
-  }
-
-  /**
-   * Creates a function call whose argument types have already been checked. A rejection here is
-   * therefore due to an argument's value.
-   */
-  private static Expression.Call rowCall(
-      ScalarFunction function, List<Expression> arguments, DataType result) {
-    NotPushableException.unless(
-        function.accepts(arguments, result),
-        "stores support " + function.name() + " only with certain constant arguments");
-    return new Expression.Call(function, arguments, result);
   }
 
   private static Optional<Expression.Literal> constant(Expression expression) {

@@ -3,6 +3,7 @@ package io.arrowraft.spark.planner.pushdown;
 import io.arrowraft.coprocessor.plan.ColumnPath;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.time.DateCasts;
 import io.arrowraft.spark.planner.types.MappedColumn;
 import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;
@@ -11,6 +12,8 @@ import java.util.Optional;
 
 /** Builds the expressions with which the stores apply a {@link TableMapping}. */
 final class MappedValues {
+  private static final Expression EPOCH = Expression.Literal.of(DataType.DATE, 0L);
+
   private MappedValues() {}
 
   /** Returns the values that Spark sees in a column, or empty if it sees the stored ones. */
@@ -38,16 +41,15 @@ final class MappedValues {
       case SESSION_TIMESTAMP -> inSessionZone(column, withoutZeroDates(column, stored));
       case EPOCH_TIMESTAMP ->
           inSessionZone(
-              column, Expression.call(ScalarFunction.AFTER_EPOCH, DataType.TIMESTAMP_NTZ, stored));
+              column, Expression.call("mysql.timestamp", DataType.TIMESTAMP_NTZ, EPOCH, stored));
       case START_OF_YEAR ->
-          withoutZeroDates(
-              column, Expression.call(ScalarFunction.START_OF_YEAR, DataType.DATE, stored));
+          withoutZeroDates(column, Expression.call("start_of_year", DataType.DATE, stored));
     };
   }
 
   private static Expression withoutZeroDates(MappedColumn column, Expression date) {
     return column.hidesZeroDates()
-        ? Expression.call(ScalarFunction.NULL_IF_ZERO, date.type(), date)
+        ? Expression.call(DateCasts.NULL_IF_ZERO, date.type(), date)
         : date;
   }
 

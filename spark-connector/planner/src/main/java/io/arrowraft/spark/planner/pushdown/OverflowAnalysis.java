@@ -1,10 +1,12 @@
 package io.arrowraft.spark.planner.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.List;
 
 /**
  * Determines from types and literals whether a call can overflow or divide by zero. A call that
@@ -15,14 +17,6 @@ import java.math.BigInteger;
  * 1} and {@code n % 7 + 1} cannot.
  */
 final class OverflowAnalysis {
-  /** Days from 1970 to the end of the year 9999, the limit of stored dates. */
-  private static final BigInteger STORED_DAYS = BigInteger.valueOf(2_932_897);
-
-  /** Upper bound on the year of any date stored as a 32-bit day count. */
-  private static final BigInteger YEARS = BigInteger.valueOf(6_000_000);
-
-  private static final BigInteger DAYS_OF_A_YEAR = BigInteger.valueOf(366);
-
   private final DecimalTypes decimalTypes;
 
   OverflowAnalysis(DecimalTypes decimalTypes) {
@@ -34,12 +28,35 @@ final class OverflowAnalysis {
    * arguments.
    */
   boolean mayOccurIn(Expression.Call call) {
-    return switch (call.function()) {
+    if (!call.isOperator()) {
+      return mayOccurInFunction(call);
+    }
+    return switch (call.operator()) {
       case ADD, SUBTRACT, MULTIPLY -> exceedsInteger(call) || exceedsDecimal(call);
       case DIVIDE, REMAINDER -> mayBeZero(call.arguments().get(1)) || exceedsDecimal(call);
-      case NEGATE, ABS -> exceedsInteger(call);
+      case NEGATE -> exceedsInteger(call);
       case CAST -> castMayOverflow(call.arguments().get(0), call.type());
-      default -> call.function().canFail(/* ansi= */ true);
+      default -> call.canFail(/* ansi= */ true);
+    };
+  }
+
+  private static boolean mayOccurInFunction(Expression.Call call) {
+    List<Expression> arguments = call.arguments();
+    return switch (((LibraryCallee) call.function()).name()) {
+      case "abs" -> exceedsInteger(call);
+      case "div" ->
+          mayBeZero(arguments.get(1)) || arguments.get(1).equals(Expression.Literal.of(-1L));
+      // The binder leaves room for every quotient, unless that exceeds the largest precision.
+      case "mysql.divide" ->
+          mayBeZero(arguments.get(1))
+              || ((DataType.Decimal) call.type()).precision() == DataType.DECIMAL_PRECISION_MAX;
+      case Casts.NUMERIC_CAST ->
+          arguments.get(0).type().isFloating()
+              && call.type().isNumeric()
+              && !call.type().isFloating();
+      // Only an invalid path fails, and the planner has parsed it.
+      case "spark.get_json_object" -> false;
+      default -> call.canFail(/* ansi= */ true) && !TimeMagnitudes.isSafeAddition(call);
     };
   }
 
@@ -50,7 +67,7 @@ final class OverflowAnalysis {
   private boolean exceedsDecimal(Expression.Call call) {
     return call.arguments().get(0).type() instanceof DataType.Decimal left
         && call.arguments().get(1).type() instanceof DataType.Decimal right
-        && decimalTypes.resultOf(call.function(), left, right).canOverflow();
+        && decimalTypes.resultOf(call.operator(), left, right).canOverflow();
   }
 
   private static boolean mayBeZero(Expression divisor) {
@@ -69,10 +86,7 @@ final class OverflowAnalysis {
     return magnitude(value).compareTo(bound(to)) >= 0;
   }
 
-  /**
-   * Returns an upper bound on the absolute value of an integer, decimal or date (in days)
-   * expression.
-   */
+  /** Returns an upper bound on the absolute value of an integer, decimal or interval expression. */
   static BigInteger magnitude(Expression expression) {
     if (expression instanceof Expression.Literal literal) {
       Object value = literal.value().orElse(0L);
@@ -84,22 +98,31 @@ final class OverflowAnalysis {
     if (expression instanceof Expression.Call call) {
       return type instanceof DataType.Decimal ? bound(type) : unwrapped(call).min(bound(type));
     }
-    return type.equals(DataType.DATE) ? STORED_DAYS : bound(type);
+    return bound(type);
   }
 
   /** Returns the magnitude that a call's result would have if its type were unbounded. */
   private static BigInteger unwrapped(Expression.Call call) {
-    return switch (call.function()) {
-      case ADD, SUBTRACT, DATE_ADD, DATE_DIFF -> argument(call, 0).add(argument(call, 1));
+    if (!call.isOperator()) {
+      return call.calls("abs")
+          ? argument(call, 0)
+          : TimeMagnitudes.ofInteger(call).orElseGet(() -> bound(call.type()));
+    }
+    return switch (call.operator()) {
+      case ADD, SUBTRACT -> argument(call, 0).add(argument(call, 1));
       case MULTIPLY -> argument(call, 0).multiply(argument(call, 1));
       case REMAINDER -> argument(call, 1);
-      case NEGATE, ABS, CAST, NULL_IF_ZERO -> argument(call, 0);
-      case TRUNC -> argument(call, 0).add(DAYS_OF_A_YEAR);
-      case YEAR, YEAR_OF_WEEK -> YEARS;
-      case QUARTER, MONTH, WEEK, DAY, DAY_OF_YEAR, DAY_OF_WEEK, HOUR, MINUTE, SECOND ->
-          DAYS_OF_A_YEAR;
+      case NEGATE, CAST -> argument(call, 0);
+      case CASE_WHEN -> largestBranch(call);
       default -> bound(call.type());
     };
+  }
+
+  private static BigInteger largestBranch(Expression.Call choice) {
+    return choice.arguments().stream()
+        .filter(argument -> argument.type().equals(choice.type()))
+        .map(OverflowAnalysis::magnitude)
+        .reduce(BigInteger.ZERO, BigInteger::max);
   }
 
   private static BigInteger argument(Expression.Call call, int position) {

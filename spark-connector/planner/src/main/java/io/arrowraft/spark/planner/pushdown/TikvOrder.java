@@ -1,8 +1,8 @@
 package io.arrowraft.spark.planner.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
-import io.arrowraft.coprocessor.plan.ScalarFunction;
 import io.arrowraft.coprocessor.plan.SortKey;
+import io.arrowraft.function.text.CollationFunctions;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,11 +48,11 @@ public record TikvOrder(List<SortKey> keys, String text) {
   public static Expression key(Expression key, FunctionCallTranslator calls) {
     NotPushableException.unless(
         isSortable(key.type())
-            || (key instanceof Expression.Call call && call.function() == ScalarFunction.SORT_KEY),
+            || (key instanceof Expression.Call call && call.calls(CollationFunctions.SORT_KEY)),
         "stores do not sort by " + key.type().sql());
     // Evaluating the sort key must never fail: Spark and the stores both evaluate it for rows that
     // the limit drops, but not for the same rows.
-    return calls.requireInfallible(key);
+    return calls.requireTolerableErrors(key);
   }
 
   private static boolean isSortable(DataType type) {

@@ -4,12 +4,11 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.coprocessor.plan.function.time.NullIfZero;
-import io.arrowraft.coprocessor.plan.function.time.ZoneRulesCodec;
-import io.arrowraft.keys.Bytes;
+import io.arrowraft.function.time.DateCasts;
 import io.arrowraft.table.DataType;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
@@ -43,7 +42,7 @@ public final class UnwrappedConditions {
 
   /** Returns conditions that are all true exactly if the given one is. */
   static List<Expression> of(Expression condition) {
-    if (!(condition instanceof Call call)) {
+    if (!(condition instanceof Call call) || !call.isOperator()) {
       return List.of(condition);
     }
     if (call.function() == ScalarFunction.AND || call.function() == ScalarFunction.OR) {
@@ -57,17 +56,17 @@ public final class UnwrappedConditions {
         || !call.arguments().stream().skip(1).allMatch(UnwrappedConditions::isConstant)) {
       return List.of(condition);
     }
-    return switch (operand.function()) {
-      case NOT_EQUAL -> onInequality(call, operand);
-      case NULL_IF_ZERO -> onNonzeroDate(call, operand.arguments().get(0));
-      case AT_ZONE -> onInstant(call, operand);
-      default -> List.of(condition);
-    };
+    if (operand.function() == ScalarFunction.NOT_EQUAL) {
+      return onInequality(call, operand);
+    } else if (operand.calls(DateCasts.NULL_IF_ZERO)) {
+      return onNonzeroDate(call, operand.arguments().get(0));
+    }
+    return operand.calls(DateCasts.AT_ZONE) ? onInstant(call, operand) : List.of(condition);
   }
 
   /** Returns whether a condition only removes the rows in which Spark sees NULL. */
   public static boolean isNotNullTest(Expression condition) {
-    if (!(condition instanceof Call call)) {
+    if (!(condition instanceof Call call) || !call.isOperator()) {
       return false;
     }
     Expression operand = call.arguments().get(0);
@@ -106,7 +105,7 @@ public final class UnwrappedConditions {
       return List.of(test);
     }
     boolean excludesZero =
-        hasLowerBound(test) && constants(test).get(0) > NullIfZero.zeroOf(date.type());
+        hasLowerBound(test) && constants(test).get(0) > DateCasts.zeroOf(date.type());
     return excludesZero ? List.of(unwrapped) : List.of(unwrapped, isNonzero);
   }
 
@@ -121,9 +120,7 @@ public final class UnwrappedConditions {
       return List.of(test);
     }
     ZoneRules zone =
-        ZoneRulesCodec.decode(
-                (Bytes) ((Literal) conversion.arguments().get(1)).value().orElseThrow())
-            .orElseThrow();
+        ZoneId.of(TimeCalls.constantString(conversion.arguments().get(1)).orElseThrow()).getRules();
     if (constants(test).stream().anyMatch(micros -> isNearTransition(zone, micros))) {
       return withLooseBounds(test, local);
     }
@@ -178,19 +175,19 @@ public final class UnwrappedConditions {
   }
 
   private static boolean hasLowerBound(Call test) {
-    return EQUALITIES.contains(test.function())
+    return EQUALITIES.contains(test.operator())
         || test.function() == ScalarFunction.GREATER
         || test.function() == ScalarFunction.GREATER_OR_EQUAL;
   }
 
   private static boolean hasUpperBound(Call test) {
-    return EQUALITIES.contains(test.function())
+    return EQUALITIES.contains(test.operator())
         || test.function() == ScalarFunction.LESS
         || test.function() == ScalarFunction.LESS_OR_EQUAL;
   }
 
   private static boolean isComparison(Call test) {
-    return test.function().isComparison()
+    return test.operator().isComparison()
         || (test.function() == ScalarFunction.IN && test.arguments().size() > 1);
   }
 
@@ -221,7 +218,7 @@ public final class UnwrappedConditions {
 
   private static Call comparedWithZero(ScalarFunction comparison, Expression date) {
     return Expression.predicate(
-        comparison, date, Literal.of(date.type(), NullIfZero.zeroOf(date.type())));
+        comparison, date, Literal.of(date.type(), DateCasts.zeroOf(date.type())));
   }
 
   private static Expression conjunction(List<Expression> conditions) {

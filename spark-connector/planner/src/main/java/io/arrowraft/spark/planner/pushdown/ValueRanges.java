@@ -2,6 +2,7 @@ package io.arrowraft.spark.planner.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.text.CollationFunctions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.KeyRange;
 import io.arrowraft.table.Column;
@@ -108,14 +109,14 @@ public record ValueRanges(List<KeyRange> ranges) {
   public static Expression keyOf(TableSchema schema, Column column) {
     return column.collation().isEmpty()
         ? bytesOf(schema, column)
-        : collated(ScalarFunction.SORT_KEY, DataType.BINARY, schema, column);
+        : collated(CollationFunctions.SORT_KEY, DataType.BINARY, schema, column);
   }
 
   /** Returns the expression on which {@code LIKE} compares a column by its bytes. */
   public static Expression foldedOf(TableSchema schema, Column column) {
     return column.collation().isEmpty()
         ? bytesOf(schema, column)
-        : collated(ScalarFunction.FOLD, DataType.STRING, schema, column);
+        : collated(CollationFunctions.FOLD, DataType.STRING, schema, column);
   }
 
   private static Expression bytesOf(TableSchema schema, Column column) {
@@ -125,9 +126,9 @@ public record ValueRanges(List<KeyRange> ranges) {
   }
 
   private static Expression collated(
-      ScalarFunction function, DataType type, TableSchema schema, Column column) {
+      String function, DataType type, TableSchema schema, Column column) {
     Expression name = Expression.Literal.of(column.collation().orElseThrow().sqlName());
-    return new Expression.Call(function, List.of(bytesOf(schema, column), name), type);
+    return Expression.call(function, type, bytesOf(schema, column), name);
   }
 
   /**
@@ -140,6 +141,7 @@ public record ValueRanges(List<KeyRange> ranges) {
     Collation collation = column.collation().orElse(null);
     if (collation == null
         || !(condition instanceof Expression.Call call)
+        || !call.isOperator()
         || call.arguments().size() < 2
         || !hasConstantOperands(call)) {
       return Optional.empty();
@@ -149,7 +151,7 @@ public record ValueRanges(List<KeyRange> ranges) {
       return Optional.empty();
     }
     UnaryOperator<byte[]> toKey =
-        switch (call.function()) {
+        switch (call.operator()) {
           case EQUAL, NULL_SAFE_EQUAL, IN -> collation::sortKey;
           case STARTS_WITH -> collation::sortKeyPrefix;
           default -> null;
@@ -163,7 +165,7 @@ public record ValueRanges(List<KeyRange> ranges) {
             .map(toKey)
             .<Object>map(Bytes::wrap)
             .toList();
-    return compared(column, call.function(), keys).map(ranges -> new ValueRanges(ranges.toList()));
+    return compared(column, call.operator(), keys).map(ranges -> new ValueRanges(ranges.toList()));
   }
 
   private static boolean hasConstantOperands(Expression.Call comparison) {
@@ -224,6 +226,9 @@ public record ValueRanges(List<KeyRange> ranges) {
           ? Optional.of(of(rangeOf(column, true)))
           : Optional.empty();
     }
+    if (!call.isOperator()) {
+      return Optional.empty();
+    }
     List<Expression> arguments = call.arguments();
     if (call.function() == ScalarFunction.AND) {
       return Optional.of(of(schema, column, arguments));
@@ -247,7 +252,7 @@ public record ValueRanges(List<KeyRange> ranges) {
         || !hasConstantOperands(call)) {
       return Optional.empty();
     }
-    return compared(column, call.function(), operands(call))
+    return compared(column, call.operator(), operands(call))
         .map(ranges -> new ValueRanges(ranges.toList()));
   }
 

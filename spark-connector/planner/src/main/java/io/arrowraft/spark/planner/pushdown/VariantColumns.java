@@ -1,6 +1,8 @@
 package io.arrowraft.spark.planner.pushdown;
 
 import io.arrowraft.coprocessor.plan.ColumnPath;
+import io.arrowraft.coprocessor.plan.ColumnPath.MySqlJsonValue;
+import io.arrowraft.coprocessor.plan.ColumnPath.SparkJsonValue;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantRemainder;
 import io.arrowraft.coprocessor.plan.ColumnPath.VariantValue;
 import io.arrowraft.coprocessor.plan.Expression;
@@ -42,7 +44,7 @@ public final class VariantColumns {
   public static PathReference child(Expression variant, String path) {
     if (variant instanceof PathReference parent
         && parent.type().equals(DataType.VARIANT)
-        && !(parent.path().extraction() instanceof VariantRemainder)) {
+        && (!parent.path().entersVariant() || parent.path().extraction() instanceof VariantValue)) {
       String before =
           parent.path().extraction() instanceof VariantValue value ? value.path().toString() : "$";
       try {
@@ -145,7 +147,8 @@ public final class VariantColumns {
         : call.arguments().stream().flatMap(VariantColumns::remainders);
   }
 
-  private static PathReference with(
+  /** Returns a reference to the same stored variant, with another extraction. */
+  public static PathReference with(
       PathReference parent, ColumnPath.Extraction extraction, DataType type) {
     String name = parent.name();
     String stored =
@@ -165,6 +168,8 @@ public final class VariantColumns {
   static String suffix(ColumnPath.Extraction extraction, DataType type) {
     if (extraction instanceof VariantRemainder rest) {
       return suffix(rest.value(), rest.target()) + " remainder";
+    } else if (extraction instanceof MySqlJsonValue || extraction instanceof SparkJsonValue) {
+      return extraction.toString();
     }
     return extraction instanceof VariantValue value
         ? ":" + value.path() + (type.isScalar() ? "::" + type.sql() : "")

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -62,10 +63,19 @@ public final class ScanRewrite {
   }
 
   public void filter(Expression condition) {
+    filter(condition, calls()::requireInfallible);
+  }
+
+  /** Pushes a condition of which all predecessors, which may guard it, have been pushed. */
+  public void filterInOrder(Expression condition) {
+    filter(condition, calls()::requireTolerableErrors);
+  }
+
+  private void filter(Expression condition, Consumer<Expression> checkErrors) {
     requireOption(options().pushFilters(), ConnectorOption.PUSH_FILTERS);
     TikvFilters narrower = spec.filters().and(condition);
     if (!narrower.equals(spec.filters())) {
-      calls().requireInfallible(condition);
+      checkErrors.accept(condition);
       push(spec.withFilters(narrower));
     }
   }

@@ -83,7 +83,10 @@ public record Selectivity(TableSchema schema, TableStatistics statistics, long r
       return 1;
     }
     List<Expression> arguments = call.arguments();
-    return switch (call.function()) {
+    if (!call.isOperator()) {
+      return OTHER;
+    }
+    return switch (call.operator()) {
       case AND -> of(arguments);
       case OR -> Math.min(1, arguments.stream().mapToDouble(each -> of(List.of(each))).sum());
       case NOT -> Math.max(isKnown(condition) ? 0 : OTHER, 1 - of(arguments));

@@ -2,6 +2,8 @@ package io.arrowraft.spark.planner.version;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
@@ -11,11 +13,13 @@ import org.apache.spark.sql.catalyst.expressions.Floor;
 import org.apache.spark.sql.catalyst.plans.logical.ColumnDefinition;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Sample;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.execution.streaming.sources.WriteToMicroBatchDataSource;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.CharType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.VarcharType;
+import org.apache.spark.unsafe.types.UTF8String;
 import scala.Option;
 import scala.Product;
 import scala.collection.mutable.Map;
@@ -25,6 +29,13 @@ public final class SparkInternals {
   /** Whether FLOOR and CEIL of a DOUBLE can overflow, as since Spark 4.3, instead of clamping. */
   public static final boolean FLOOR_CAN_OVERFLOW =
       Stream.of(Floor.class.getMethods()).anyMatch(it -> it.getName().equals("failOnError"));
+
+  /**
+   * Whether {@code date_trunc} prefers the offset of its argument for a month that starts twice, as
+   * since Spark 4.3. In Havana, November 2020 started at 04:00 and again at 05:00 UTC.
+   */
+  public static final boolean DATE_TRUNC_KEEPS_OFFSET =
+      startsMonth(Instant.parse("2020-11-01T05:00:00Z"), ZoneId.of("America/Havana"));
 
   private static final boolean LENGTH_WITH_COLLATION = VarcharType.apply(1).productArity() > 1;
 
@@ -36,6 +47,12 @@ public final class SparkInternals {
           .orElseThrow();
 
   private SparkInternals() {}
+
+  private static boolean startsMonth(Instant instant, ZoneId zone) {
+    long micros = DateTimeUtils.instantToMicros(instant);
+    int month = DateTimeUtils.parseTruncLevel(UTF8String.fromString("MONTH"));
+    return DateTimeUtils.truncTimestamp(micros, month, zone) == micros;
+  }
 
   /**
    * Creates an instance of a case class from its leading fields. The remaining fields, which newer

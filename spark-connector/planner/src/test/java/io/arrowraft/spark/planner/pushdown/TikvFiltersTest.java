@@ -49,7 +49,7 @@ class TikvFiltersTest {
 
   private static final TikvExpressions EXPRESSIONS =
       TikvExpressions.over(
-          TableMapping.stored(SCHEMA), new PlanningSession("UTC", true, true, true));
+          TableMapping.stored(SCHEMA), new PlanningSession("UTC", true, true, true, false));
 
   private static Expression column(String name) {
     return Expressions.column(name);
@@ -152,7 +152,7 @@ class TikvFiltersTest {
         // Functions that stores lack or evaluate differently.
         predicate("=", scalar("RAND"), new LiteralValue<>(0.5, DataTypes.DoubleType)),
         predicate("IS_NULL", scalar("SIN", column("rate"))),
-        predicate("LIKE", column("name"), text("a%")),
+        predicate("SIMILAR_TO", column("name"), text("a%")),
         // JSON is not compared as a string, and nested fields are unsupported.
         predicate("=", column("extra"), text("{}")),
         predicate(

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.binlog.dump;
 
+import io.arrowraft.function.encoding.GtidSet;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.KvClient;
 import io.arrowraft.sql.binlog.event.BinlogEvent;
@@ -13,7 +14,6 @@ import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.session.binlog.BinlogFile;
 import io.arrowraft.sql.session.binlog.BinlogPosition;
 import io.arrowraft.sql.session.binlog.BinlogState;
-import io.arrowraft.sql.session.binlog.GtidSet;
 import io.arrowraft.sql.session.binlog.StoredBinlog;
 import java.io.IOException;
 import java.util.Objects;

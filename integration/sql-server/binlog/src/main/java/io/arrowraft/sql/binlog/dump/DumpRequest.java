@@ -1,6 +1,6 @@
 package io.arrowraft.sql.binlog.dump;
 
-import io.arrowraft.sql.session.binlog.GtidSet;
+import io.arrowraft.function.encoding.GtidSet;
 import java.util.Optional;
 
 /**

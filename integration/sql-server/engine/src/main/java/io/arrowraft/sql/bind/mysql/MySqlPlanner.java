@@ -7,6 +7,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.AggregateCalls;
 import io.arrowraft.sql.expression.mysql.EvaluationModes;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
+import io.arrowraft.sql.expression.mysql.SparkDateForms;
 import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.query.DataStatement;
@@ -156,7 +157,10 @@ public final class MySqlPlanner implements StatementPlanner {
             .toList());
   }
 
-  /** Returns a planner of a query that also records the columns that its stars select, as SQL. */
+  /**
+   * Returns a planner of a view's query, which prefers Spark's functions and records the columns
+   * that its stars select, as SQL.
+   */
   public static StatementPlanner recording(Map<Query.Star, String> stars) {
     return (text, planning) -> {
       QueryBinder queries = new QueryBinder(planning);
@@ -165,7 +169,9 @@ public final class MySqlPlanner implements StatementPlanner {
           || !read.into().isEmpty()) {
         throw SqlError.SYNTAX.exception("A view needs a query without INTO.");
       }
-      return queries.optimize(queries.bind(read.query(), Scope.EMPTY));
+      return queries.optimize(
+          PlanTrees.transformExpressions(
+              queries.bind(read.query(), Scope.EMPTY), SparkDateForms::rewrite));
     };
   }
 

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.bind.mysql;
 
+import io.arrowraft.function.number.NumberText;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.bind.Planning;
 import io.arrowraft.sql.error.SqlError;
@@ -7,7 +8,6 @@ import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.NumericVariables;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
-import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.text.StatementTraits;
@@ -183,7 +183,7 @@ final class SessionCalls {
     if (value instanceof Decimal number) {
       text = UTF8String.fromString(number.toJavaBigDecimal().toPlainString());
     } else if (value instanceof Double || value instanceof Float) {
-      text = MySqlNumbers.doubleText(((Number) value).doubleValue());
+      text = UTF8String.fromString(NumberText.ofDouble(((Number) value).doubleValue()));
     } else {
       Option<String> zone = Option.apply(SQLConf.get().sessionLocalTimeZone());
       text =

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.bind.mysql;
 
-import io.arrowraft.sql.expression.runtime.WideNumbers;
+import io.arrowraft.function.number.WideNumbers;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.plan.SessionCall;
 import io.arrowraft.sql.session.StatementContext;

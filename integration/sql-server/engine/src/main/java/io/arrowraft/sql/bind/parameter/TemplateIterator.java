@@ -1,7 +1,8 @@
 package io.arrowraft.sql.bind.parameter;
 
+import io.arrowraft.function.Text;
+import io.arrowraft.function.time.ComparedTimes;
 import io.arrowraft.sql.bind.parameter.StatementTemplate.Parameter;
-import io.arrowraft.sql.expression.runtime.ComparedTimes;
 import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.Dialect;
@@ -139,7 +140,7 @@ final class TemplateIterator implements Iterator<StatementTemplate>, LiftedState
     boolean isTimeArgument =
         slot.source() instanceof ValueSource.Placeholder
             && value.value() instanceof UTF8String string
-            && ComparedTimes.resemblesClockTime(string);
+            && ComparedTimes.resemblesClockTime(Text.wrap(string.getBytes()));
     return isTimeArgument ? ConstantOrigin.TIME_ARGUMENT : ConstantOrigin.ORDINARY;
   }
 

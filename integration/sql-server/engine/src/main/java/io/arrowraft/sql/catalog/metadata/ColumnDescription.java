@@ -1,13 +1,12 @@
 package io.arrowraft.sql.catalog.metadata;
 
+import io.arrowraft.function.time.MySqlDateFormats;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.types.CatalystValues;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
-import io.arrowraft.sql.expression.runtime.DeclaredValues;
-import io.arrowraft.sql.expression.runtime.MySqlDateText;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.NameReference;
 import io.arrowraft.sql.parser.text.SqlText;
@@ -193,8 +192,7 @@ public record ColumnDescription(
       return "0x" + HexFormat.of().withUpperCase().formatHex(bytes);
     } else if (value instanceof Number) {
       int scale = declared.isWideDecimal() ? declared.scale() : -1;
-      return DeclaredValues.text(
-          literal.value(), declared.display().orElse(new NumberDisplay(scale, 0)));
+      return declared.display().orElse(new NumberDisplay(scale, 0)).format(literal.value());
     } else if (value.equals(ZeroDates.DATE)) {
       return ZeroDates.TEXT;
     } else if (declared.timePrecision() != null) {
@@ -216,8 +214,8 @@ public record ColumnDescription(
             : micros;
     int digits = declared.timePrecision();
     return (declared.name().equals("time")
-            ? MySqlDateText.timeText(micros, digits)
-            : MySqlDateText.datetimeText(local, digits))
+            ? MySqlDateFormats.timeText(micros, digits)
+            : MySqlDateFormats.datetimeText(local, digits))
         .toString();
   }
 

@@ -1,7 +1,8 @@
 package io.arrowraft.sql.catalog.type;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.number.NumberText;
+import org.apache.spark.sql.types.Decimal;
 
 /**
  * The form in which a column prints its numbers: 1.5 is {@code 0001.50} in a {@code FLOAT(7,2)
@@ -11,14 +12,17 @@ import java.math.RoundingMode;
  * @param width the length up to which zeros are prepended
  */
 public record NumberDisplay(int scale, int width) {
-  /** Formats a number that is given in its usual form. */
-  public String format(String number) {
-    // Other writers can store NaN and Infinity.
-    boolean finite = Character.isDigit(number.charAt(number.length() - 1));
-    String text =
-        scale < 0 || !finite
-            ? number
-            : new BigDecimal(number).setScale(scale, RoundingMode.HALF_EVEN).toPlainString();
-    return "0".repeat(Math.max(0, width - text.length())) + text;
+  /** Formats a number of Catalyst. */
+  public String format(Object number) {
+    return NumberText.display(Text.of(usualText(number)), scale, width);
+  }
+
+  private String usualText(Object number) {
+    if (number instanceof Float single) {
+      return scale < 0 ? NumberText.ofFloat(single) : NumberText.ofDouble(single);
+    } else if (number instanceof Double real) {
+      return NumberText.ofDouble(real);
+    }
+    return number instanceof Decimal decimal ? decimal.toPlainString() : number.toString();
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.execute.route;
 
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.kv.coprocessor.QueryTag;
 import io.arrowraft.spark.planner.cluster.ConnectedReader;
 import io.arrowraft.spark.planner.cluster.ScanHost;
@@ -9,6 +10,7 @@ import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.pipeline.PipelineProfile;
 import io.arrowraft.spark.planner.pipeline.PipelineRun;
 import io.arrowraft.spark.planner.pipeline.PipelineScan;
+import io.arrowraft.spark.planner.pushdown.PlanningSession;
 import io.arrowraft.spark.planner.scan.TikvScan;
 import io.arrowraft.spark.planner.table.ReadableTable;
 import io.arrowraft.sql.config.SqlSettings;
@@ -85,6 +87,7 @@ final class CoprocessorRoute implements AutoCloseable {
   Execution plan(QueryPlan plan, Object[] parameters, StatementContext context) {
     AnalyticalRun run = new AnalyticalRun(queue, context);
     SQLConf conf = CatalystSetup.settings(context.session().timeZone());
+    conf.setConfString(PlanningSession.EAGER_ERRORS, "true");
     long timestamp = context.reader().timestamp().value();
     TransactionWrites writes = new TransactionWrites(context);
     PlanBinder binder =
@@ -109,7 +112,7 @@ final class CoprocessorRoute implements AutoCloseable {
 
   private ConnectedReader cluster(StatementContext context, Optional<UncommittedRows> uncommitted) {
     return ConnectedReader.at(context.engine().location())
-        .withHost(new Host(regions, context.query(), uncommitted))
+        .withHost(new Host(regions, context.query(), Optional.of(context.warnings()), uncommitted))
         .withStaleReads(context.reads().isStale());
   }
 
@@ -245,7 +248,11 @@ final class CoprocessorRoute implements AutoCloseable {
   }
 
   /** Runs each scan as one task that reads several regions at a time. */
-  private record Host(int regions, QueryTag tag, Optional<UncommittedRows> uncommitted)
+  private record Host(
+      int regions,
+      QueryTag tag,
+      Optional<WarningLog> warnings,
+      Optional<UncommittedRows> uncommitted)
       implements ScanHost {
     @Override
     public Optional<QueryTag> query() {

@@ -1,6 +1,7 @@
 package io.arrowraft.sql.execute.route;
 
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
+import io.arrowraft.function.WarningLog;
 import io.arrowraft.spark.planner.pipeline.PipelineHost;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
@@ -61,6 +62,11 @@ final class PipelineRows implements RowStream {
     @Override
     public void checkCancelled() {
       context.checkCancelled();
+    }
+
+    @Override
+    public WarningLog warnings() {
+      return context.warnings();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.arrowraft.sql.execute.route;
 
-import io.arrowraft.sql.expression.runtime.WideNumbers;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.number.WideNumbers;
+import io.arrowraft.sql.expression.limit.SqlConditions;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
 import java.util.List;
@@ -34,11 +36,16 @@ public final class WideRows implements RowStream {
    * Gives each decimal the type of its column, or fails, for a consumer that relies on the type.
    */
   public static RowStream narrowed(List<ResultColumn> columns, RowStream rows) {
-    return of(
-        columns,
-        rows,
-        (row, i, type) ->
-            WideNumbers.exact(((Decimal) row.get(i, type)).toJavaBigDecimal(), type.scale()));
+    return of(columns, rows, (row, i, type) -> exact((Decimal) row.get(i, type), type.scale()));
+  }
+
+  private static Decimal exact(Decimal value, int scale) {
+    try {
+      return Decimal.apply(
+          WideNumbers.exact(value.toJavaBigDecimal(), scale), DecimalType.MAX_PRECISION(), scale);
+    } catch (EvaluationException tooLong) {
+      throw SqlConditions.of(tooLong);
+    }
   }
 
   private static RowStream of(List<ResultColumn> columns, RowStream rows, Conversion conversion) {

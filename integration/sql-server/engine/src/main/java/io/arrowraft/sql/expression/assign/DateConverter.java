@@ -1,8 +1,9 @@
 package io.arrowraft.sql.expression.assign;
 
+import io.arrowraft.function.time.MySqlDateText;
+import io.arrowraft.function.time.MySqlDates;
+import io.arrowraft.function.time.Zone;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MySqlDateText;
-import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
@@ -64,7 +65,8 @@ record DateConverter(Target target, ZoneId zone, Set<SqlMode> modes) implements 
     return parsed instanceof Instant instant
         ? DateTimeUtils.microsToInstant(
             MySqlDates.roundDatetime(DateTimeUtils.instantToMicros(instant), digits))
-        : MySqlDates.instant(rounded, zone);
+        : DateTimeUtils.microsToInstant(
+            Zone.from(zone).toInstantOrGapEnd(DateTimeUtils.localDateTimeToMicros(rounded)));
   }
 
   private static boolean isInRange(LocalDateTime value) {

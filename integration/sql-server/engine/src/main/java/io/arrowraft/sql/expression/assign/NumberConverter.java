@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.assign;
 
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;

@@ -1,15 +1,15 @@
 package io.arrowraft.sql.expression.assign;
 
+import io.arrowraft.function.Text;
+import io.arrowraft.function.time.MySqlDateText;
+import io.arrowraft.function.time.MySqlTimes;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MySqlDateText;
-import io.arrowraft.sql.expression.runtime.MySqlDates;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.spark.unsafe.types.UTF8String;
 
 /** Converts strings and durations to {@code TIME}. */
 record TimeConverter(Target target) implements Converter {
@@ -33,12 +33,12 @@ record TimeConverter(Target target) implements Converter {
       micros = Long.signum(micros) * MICROS_MAX;
     }
     return Duration.of(
-        MySqlDates.roundTime(micros, target.declared().timePrecision()), ChronoUnit.MICROS);
+        MySqlTimes.round(micros, target.declared().timePrecision()), ChronoUnit.MICROS);
   }
 
   private long parse(String text, Adjustments adjustments) {
     try {
-      return text.isEmpty() ? 0 : MySqlDateText.scanTime(UTF8String.fromString(text));
+      return text.isEmpty() ? 0 : MySqlDateText.scanTime(Text.of(text));
     } catch (DateTimeException invalid) {
       Matcher prefix = TIME_PREFIX.matcher(text);
       boolean found = prefix.lookingAt();

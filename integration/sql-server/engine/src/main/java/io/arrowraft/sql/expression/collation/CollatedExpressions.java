@@ -4,7 +4,7 @@ import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
-import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.table.collation.Collation;
 import java.util.ArrayList;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
-import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Concat;
 import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
 import org.apache.spark.sql.catalyst.expressions.CreateStruct;
@@ -45,10 +44,8 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
 import org.apache.spark.sql.catalyst.expressions.aggregate.MaxBy;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
 import org.apache.spark.sql.catalyst.expressions.aggregate.MinBy;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.unsafe.types.UTF8String;
 import scala.Option;
 
 /** Rewrites the expressions that compare, order or search strings. */
@@ -96,46 +93,55 @@ record CollatedExpressions(Derivations collations) {
   }
 
   private Expression search(Expression node) {
-    String method = node instanceof StaticInvoke call ? call.functionName() : "";
-    if (node instanceof Like like) {
+    if (node instanceof LibraryCall call) {
+      return libraryCall(call);
+    } else if (node instanceof Like like) {
       return collations
           .of(list(node.children()))
           .map(
               collation ->
                   CollationCalls.like(like.left(), like.right(), like.escapeChar(), collation))
           .orElseGet(() -> withMySqlEscapes(like));
-    } else if (method.equals("locate") && node.children().size() == 3) {
-      return collations
-          .of(list(node.children()).subList(0, 2))
-          .map(collation -> locate((StaticInvoke) node, collation))
-          .orElse(node);
     } else if (node instanceof StringPredicate
         || node instanceof StringInstr
         || node instanceof StringLocate
-        || node instanceof FindInSet
-        || method.equals("findInSet")) {
+        || node instanceof FindInSet) {
       return withOperands(node, 2, CollationCalls::folded);
-    } else if (method.equals("collationOf")) {
-      return Literal.create(
-          MySqlCollations.nameOf(collations.of(list(node.children()))), DataTypes.StringType);
-    } else if (method.equals("compareText")) {
-      return withOperands(
-          node,
-          2,
-          (text, collation) ->
-              new Cast(
-                  CollationCalls.sortKeyOf(text, collation), DataTypes.StringType, Option.empty()));
     } else if (node instanceof RLike
         || node instanceof RegExpReplace
         || node instanceof RegExpExtractBase) {
-      List<Expression> arguments = new ArrayList<>(list(node.children()));
-      if (collations.of(arguments.subList(0, 2)).filter(Collation::ignoresCase).isPresent()) {
-        Expression flags = new Literal(UTF8String.fromString("(?iu)"), DataTypes.StringType);
-        arguments.set(1, new Concat(seq(List.of(flags, arguments.get(1)))));
-      }
-      return node.withNewChildren(seq(arguments));
+      return withCaseFlag(node, /* argument= */ 1, "(?iu)");
     }
     return node;
+  }
+
+  private Expression libraryCall(LibraryCall call) {
+    return switch (call.name()) {
+      case "mysql.locate" -> locate(call);
+      case "mysql.find_in_set" -> withOperands(call, 2, CollationCalls::folded);
+      case "mysql.strcmp" -> withOperands(call, 2, CollationCalls::sortKeyOf);
+      case "mysql.collation" ->
+          Literal.create(
+              MySqlCollations.nameOf(collations.of(call.arguments())), DataTypes.StringType);
+      case "mysql.regexp_like",
+          "mysql.regexp_instr",
+          "mysql.regexp_substr",
+          "mysql.regexp_replace" ->
+          withCaseFlag(call, call.arguments().size() - 1, "i");
+      default -> call;
+    };
+  }
+
+  /** Prepends a flag to an argument if the collation of the text and the pattern ignores case. */
+  private Expression withCaseFlag(Expression match, int argument, String flag) {
+    List<Expression> arguments = new ArrayList<>(list(match.children()));
+    if (collations.of(arguments.subList(0, 2)).filter(Collation::ignoresCase).isPresent()) {
+      arguments.set(
+          argument,
+          new Concat(
+              seq(List.of(Literal.create(flag, DataTypes.StringType), arguments.get(argument)))));
+    }
+    return match.withNewChildren(seq(arguments));
   }
 
   /** Folding by code points changes only the escapes. */
@@ -153,10 +159,12 @@ record CollatedExpressions(Derivations collations) {
   }
 
   /** Selects the overload that takes a collation. */
-  private static Expression locate(StaticInvoke call, Collation collation) {
-    List<Expression> arguments = new ArrayList<>(list(call.children()));
-    arguments.add(new Literal(UTF8String.fromString(collation.sqlName()), DataTypes.StringType));
-    return Trees.staticCall(call.staticObject(), call.functionName(), call.dataType(), arguments);
+  private Expression locate(LibraryCall call) {
+    List<Expression> arguments = new ArrayList<>(call.arguments());
+    if (arguments.size() == 3) {
+      collations.of(arguments.subList(0, 2)).map(CollationCalls::name).ifPresent(arguments::add);
+    }
+    return call.withArguments(arguments);
   }
 
   /** Converts the first {@code count} children if they have a common collation. */

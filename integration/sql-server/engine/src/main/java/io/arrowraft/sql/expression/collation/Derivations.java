@@ -3,14 +3,13 @@ package io.arrowraft.sql.expression.collation;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.correlation.OuterValue;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
-import io.arrowraft.sql.expression.runtime.MySqlJson;
-import io.arrowraft.sql.expression.runtime.MySqlJsonDocuments;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.TextType;
@@ -30,7 +29,6 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.OuterReference;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.WindowExpression;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationDef;
 import org.apache.spark.sql.catalyst.plans.logical.CTERelationRef;
 import org.apache.spark.sql.catalyst.plans.logical.Expand;
@@ -259,8 +257,6 @@ final class Derivations {
   /** The strings of a JSON value are binary, unless they are compared with a column. */
   private static boolean isJson(Expression value) {
     return value.dataType() instanceof VariantType
-        || (value instanceof StaticInvoke call
-            && (call.staticObject() == MySqlJson.class
-                || call.staticObject() == MySqlJsonDocuments.class));
+        || (value instanceof LibraryCall call && call.name().startsWith("mysql.json_"));
   }
 }

@@ -3,6 +3,7 @@ package io.arrowraft.sql.expression.limit;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
+import io.arrowraft.spark.planner.catalyst.BoxedCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -61,27 +62,7 @@ public final class BoundedCall extends LimitedExpression {
   @Override
   public ExprCode doGenCode(CodegenContext context, ExprCode result) {
     prepare();
-    String values = context.freshName("arguments");
-    StringBuilder code =
-        new StringBuilder("Object[] %s = new Object[%d];\n".formatted(values, arguments.length));
-    String onNull = matchesPattern || nullIntolerant() ? values + " = null;" : "";
-    for (int i = 0; i < arguments.length; i++) {
-      ExprCode argument = arguments[i].genCode(context);
-      code.append(
-          """
-          if (%1$s != null) {
-            %2$s
-            if (%3$s) { %4$s } else { %1$s[%5$d] = %6$s; }
-          }
-          """
-              .formatted(values, argument.code(), argument.isNull(), onNull, i, argument.value()));
-    }
-    String call = context.addReferenceObj("call", this, null);
-    return generated(
-        context,
-        result,
-        code.toString(),
-        "%1$s == null ? null : %2$s.call(%1$s)".formatted(values, call));
+    return BoxedCode.ofCall(this, i -> matchesPattern || nullIntolerant(), context, result);
   }
 
   /** Calls the function. Generated code also uses this method. */

@@ -109,14 +109,12 @@ final class CallDurations {
         || call instanceof StringLocate
         || call instanceof StringReplace
         || call instanceof SubstringIndex
-        || method.equals("locate")
         || method.equals("contains")) {
-      // MySQL's locate takes its collation as a fourth argument.
-      return isCollated(call) || call.children().size() == 4 ? COLLATED : BINARY_SEARCH;
+
+      return isCollated(call) ? COLLATED : BINARY_SEARCH;
     } else if (call instanceof Levenshtein
         || call instanceof String2TrimExpression
-        || call instanceof StringSplitSQL
-        || method.equals("substringIndex")) {
+        || call instanceof StringSplitSQL) {
       return isCollated(call) ? COLLATED : BY_CHARACTER;
     }
     return 0;

@@ -61,11 +61,11 @@ import scala.Option;
  * Wraps the expressions of a resolved plan that build strings, arrays or other values of variable
  * size, so that they are charged to a {@link ValueBudget}, and those that match patterns.
  *
- * <p>A wrapper hides its call from the optimizer and the stores, so a call stays as it is if its
- * size is known to be harmless. The <em>weight</em> of a value bounds its size, in multiples of the
- * largest stored value or parameter: a column weighs 1, and {@code concat(a, upper(b))} weighs 2.
- * Any other function has an unknown weight, and so has all that is computed from its result. If the
- * known weights of a plan's columns add up to more than {@link #WEIGHT_MAX}, all are wrapped.
+ * <p>A wrapper hides its call from the optimizer, so a call stays as it is if its size is known to
+ * be harmless. The <em>weight</em> of a value bounds its size, in multiples of the largest stored
+ * value or parameter: a column weighs 1, and {@code concat(a, upper(b))} weighs 2. Any other
+ * function has an unknown weight, and so has all that is computed from its result. If the known
+ * weights of a plan's columns add up to more than {@link #WEIGHT_MAX}, all are wrapped.
  */
 public final class ExpressionLimits {
   private static final int WEIGHT_MAX = 32;
@@ -286,7 +286,10 @@ public final class ExpressionLimits {
   private Expression call(Expression node, List<Expression> children) {
     double weight = children.stream().mapToDouble(this::weight).sum();
     boolean variable = ValueSizes.isVariable(node.dataType());
-    if (node instanceof HigherOrderFunction
+    if (node instanceof LimitedCall) {
+      unknownSizes |= variable;
+      return node;
+    } else if (node instanceof HigherOrderFunction
         || (node instanceof TryEval && node.exists(part -> part instanceof LimitedExpression))) {
       unknownSizes |= variable;
       return new InterpretedValue(node, false);

@@ -3,7 +3,6 @@ package io.arrowraft.sql.expression.limit;
 import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Like;
@@ -36,13 +35,6 @@ public final class LikeRules {
     String text = String.valueOf(pattern);
     return text.length() <= HARMLESS_LENGTH_MAX
         && text.chars().filter(c -> c == '%').count() <= (text.endsWith("%") ? 2 : 1);
-  }
-
-  /** Returns a matcher that takes linear space, and stops if the statement is cancelled. */
-  public static Predicate<String> matcher(String pattern, char escape) {
-    LikePattern compiled = new LikePattern(pattern, escape, false);
-    Runnable checkCancelled = ValueBudget.current()::checkCancelled;
-    return text -> compiled.matches(text, checkCancelled);
   }
 
   /** Returns a rule that unwraps the harmless patterns, which Catalyst may then simplify. */

@@ -2,22 +2,21 @@ package io.arrowraft.sql.expression.limit;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
+import io.arrowraft.spark.planner.catalyst.TransparentWrapper;
 import java.io.Serializable;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.codegen.CodeBlock;
-import org.apache.spark.sql.catalyst.expressions.codegen.CodeGenerator;
 import org.apache.spark.sql.catalyst.expressions.codegen.CodegenContext;
 import org.apache.spark.sql.catalyst.expressions.codegen.CodegenFallback;
 import org.apache.spark.sql.catalyst.expressions.codegen.ExprCode;
-import org.apache.spark.sql.catalyst.expressions.codegen.FalseLiteral$;
 import org.apache.spark.sql.types.DataType;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 
 /** Evaluates another expression within a {@link ValueBudget}, and is displayed as that one. */
-public abstract class LimitedExpression extends Expression implements Serializable {
+public abstract class LimitedExpression extends Expression
+    implements TransparentWrapper, Serializable {
   private static final long serialVersionUID = 1;
 
   @SuppressWarnings("serial") // Spark's expressions are serializable.
@@ -32,6 +31,7 @@ public abstract class LimitedExpression extends Expression implements Serializab
     this.inner = inner;
   }
 
+  @Override
   public final Expression inner() {
     return inner;
   }
@@ -63,34 +63,6 @@ public abstract class LimitedExpression extends Expression implements Serializab
   @Override
   public Seq<Expression> children() {
     return seq(List.of(inner));
-  }
-
-  /** Returns the generated code that takes this expression's result from an {@code Object}. */
-  final ExprCode generated(CodegenContext context, ExprCode result, String code, String object) {
-    String boxed = context.freshName("boxed");
-    String text =
-        """
-        %1$s
-        Object %2$s = %3$s;
-        boolean %4$s = %2$s == null;
-        %5$s %6$s = %7$s;
-        if (!%4$s) {
-          %6$s = (%8$s) %2$s;
-        }
-        """
-            .formatted(
-                code,
-                boxed,
-                object,
-                result.isNull(),
-                CodeGenerator.javaType(dataType()),
-                result.value(),
-                CodeGenerator.defaultValue(dataType(), false),
-                CodeGenerator.boxedType(dataType()));
-    return new ExprCode(
-        new CodeBlock(seq(List.of(text)), seq(List.of())),
-        nullable() ? result.isNull() : FalseLiteral$.MODULE$,
-        result.value());
   }
 
   @Override

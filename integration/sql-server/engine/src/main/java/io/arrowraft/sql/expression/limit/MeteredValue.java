@@ -1,5 +1,6 @@
 package io.arrowraft.sql.expression.limit;
 
+import io.arrowraft.spark.planner.catalyst.BoxedCode;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.codegen.CodegenContext;
@@ -32,11 +33,12 @@ public final class MeteredValue extends LimitedExpression {
   public ExprCode doGenCode(CodegenContext context, ExprCode result) {
     ExprCode child = inner().genCode(context);
     String meter = context.addReferenceObj("meter", this, null);
-    return generated(
-        context,
-        result,
+    return BoxedCode.ofObject(
+        this,
         child.code().toString(),
-        "%s.hold(%s ? null : (Object) %s)".formatted(meter, child.isNull(), child.value()));
+        "%s.hold(%s ? null : (Object) %s)".formatted(meter, child.isNull(), child.value()),
+        context,
+        result);
   }
 
   /** Charges and returns a value. Generated code also uses this method. */

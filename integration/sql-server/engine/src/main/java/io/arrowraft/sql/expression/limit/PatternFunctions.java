@@ -2,10 +2,19 @@ package io.arrowraft.sql.expression.limit;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 
+import io.arrowraft.function.CallContext;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.pattern.LikePattern;
+import io.arrowraft.function.pattern.Regex;
+import io.arrowraft.function.pattern.RegexMatches;
+import io.arrowraft.function.text.TextBuilder;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.SqlException;
+import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.LikeAnyBase;
@@ -26,10 +35,11 @@ import org.apache.spark.sql.types.StringType;
 import org.apache.spark.unsafe.types.UTF8String;
 
 /**
- * Evaluates one call of a function with a pattern, in place of Spark's implementation, which
- * backtracks and cannot be interrupted. It remembers its last patterns and is not thread-safe.
+ * Evaluates one call of one of Spark's functions with the library's patterns, in place of Spark's
+ * implementation, which backtracks and cannot be interrupted. It remembers its last patterns and is
+ * not thread-safe.
  */
-final class PatternFunctions {
+final class PatternFunctions implements CallContext {
   /** A string in an array, apart from its characters. */
   private static final int ELEMENT_BYTES = 64;
 
@@ -38,20 +48,20 @@ final class PatternFunctions {
 
   private final Expression call;
   private final ValueBudget.Share share;
-  private final Runnable checkCancelled;
+
   private final StringType type;
   private final boolean ignoreCase;
 
   /** The last pattern in each argument. */
   private final UTF8String[] sources = new UTF8String[3];
 
-  private final LinearPattern[] compiled = new LinearPattern[3];
-  private final List<LikePattern> likes = new ArrayList<>();
+  private final Regex[] compiled = new Regex[3];
+  private List<LikePattern> likes = List.of();
 
   PatternFunctions(Expression call, ValueBudget.Share share) {
     this.call = call;
     this.share = share;
-    this.checkCancelled = share.budget()::checkCancelled;
+
     this.type = (StringType) call.children().head().dataType();
     this.ignoreCase = CollationSupport.collationAwareRegexFlags(type.collationId()) != 0;
   }
@@ -74,43 +84,44 @@ final class PatternFunctions {
 
   /** Evaluates the call. No argument is null. */
   Object evaluate(Object[] arguments) {
-    String text = arguments[0].toString();
+    try {
+      return evaluate(textOf(arguments[0]), arguments);
+    } catch (EvaluationException failure) {
+      throw SqlConditions.of(failure);
+    }
+  }
+
+  private Object evaluate(Text text, Object[] arguments) {
     if (call instanceof Like like) {
       if (isNew(arguments, 1)) {
-        likes.clear();
-        likes.add(new LikePattern(arguments[1].toString(), like.escapeChar(), ignoreCase));
+        likes = List.of(likePattern(arguments[1].toString(), like.escapeChar()));
         remember(arguments, 1);
       }
-      return likes.get(0).matches(text, checkCancelled);
+      return likes.get(0).matches(this, folded(text));
     } else if (call instanceof MultiLikeBase several) {
-      return likeAnyOrAll(several, text);
+      return likeAnyOrAll(several, folded(text));
     } else if (call instanceof StringToMap) {
       return map(text, arguments);
-    }
-    LinearPattern pattern = pattern(arguments, 1);
-    if (call instanceof RLike) {
-      return pattern.search(text).find();
-    } else if (call instanceof RegExpReplace) {
-      return replace(pattern, text, arguments[2].toString(), (Integer) arguments[3] - 1);
     } else if (call instanceof StringSplit) {
-      return new GenericArrayData(split(pattern, text, (Integer) arguments[2]).toArray());
+      return new GenericArrayData(split(text, arguments, 1, (Integer) arguments[2]).toArray());
     }
-    LinearPattern.Search search = pattern.search(text);
-    if (call instanceof RegExpInStr) {
-      return search.find() ? search.start() + 1 : 0;
+    Regex regex = regex(arguments, 1);
+    if (call instanceof RLike) {
+      return regex.isFoundIn(this, text);
+    } else if (call instanceof RegExpReplace) {
+      return replace(regex, text.toString(), textOf(arguments[2]), (Integer) arguments[3] - 1);
+    } else if (call instanceof RegExpInStr) {
+      RegexMatches matches = regex.matches(this, text, 0);
+      // Spark counts UTF-16 units.
+      return matches.next() ? text.slice(0, matches.start()).toString().length() + 1 : 0;
     }
-    int group = (Integer) arguments[2];
-    boolean all = call instanceof RegExpExtractAll;
-    List<UTF8String> found = new ArrayList<>();
-    while ((all || found.isEmpty()) && search.find()) {
-      RegExpExtractBase$.MODULE$.checkGroupIndex(
-          call.prettyName(), pattern.syntax().groups(), group);
-      found.add(element(search.group(group)));
-    }
-    if (all) {
-      return new GenericArrayData(found.toArray());
-    }
-    return found.isEmpty() ? UTF8String.EMPTY_UTF8 : found.get(0);
+    return extract(regex, text, (Integer) arguments[2]);
+  }
+
+  /** Spark matches the decoded string, in which malformed bytes are replaced. */
+  private static Text textOf(Object value) {
+    Text text = Text.wrap(((UTF8String) value).getBytes());
+    return text.isValid() ? text : Text.of(text.toString());
   }
 
   private boolean isNew(Object[] arguments, int position) {
@@ -126,130 +137,129 @@ final class PatternFunctions {
     sources[position] = ((UTF8String) arguments[position]).clone();
   }
 
-  private LinearPattern pattern(Object[] arguments, int position) {
+  private Regex regex(Object[] arguments, int position) {
     if (isNew(arguments, position)) {
-      String regex = arguments[position].toString();
-      compiled[position] =
-          new LinearPattern(
-              (ignoreCase ? "(?iu)" : "") + regex, !(call instanceof RLike), checkCancelled);
+      compiled[position] = Regex.compile((ignoreCase ? "(?iu)" : "") + arguments[position]);
       remember(arguments, position);
     }
     return compiled[position];
   }
 
-  private Boolean likeAnyOrAll(MultiLikeBase several, String text) {
+  private LikePattern likePattern(String pattern, char escape) {
+    OptionalInt invalid = LikePattern.invalidSparkEscape(pattern, escape);
+    if (invalid.isPresent()) {
+      throw SqlError.INVALID_ARGUMENT.exception(
+          "The LIKE pattern is invalid at position %d: the escape character %s must be followed by %%, _ or itself.",
+          invalid.getAsInt(), escape);
+    }
+    return LikePattern.of(folded(Text.of(LikePattern.withBackslashes(pattern, escape))));
+  }
+
+  /** Ignores case as Java's flags i and u do. */
+  private Text folded(Text text) {
+    if (!ignoreCase) {
+      return text;
+    }
+    TextBuilder folded = new TextBuilder(this, text.length());
+    for (int at = 0; at < text.length(); at = text.afterCodePoint(at)) {
+      folded.appendCodePoint(Character.toLowerCase(Character.toUpperCase(text.codePointAt(at))));
+    }
+    return folded.build();
+  }
+
+  private Boolean likeAnyOrAll(MultiLikeBase several, Text text) {
     if (likes.isEmpty()) {
-      likes.addAll(
+      likes =
           list(several.patterns()).stream()
               .filter(pattern -> pattern != null)
-              .map(pattern -> new LikePattern(pattern.toString(), '\\', ignoreCase))
-              .toList());
+              .map(pattern -> likePattern(pattern.toString(), '\\'))
+              .toList();
     }
     boolean decisive = several instanceof LikeAnyBase;
     for (LikePattern pattern : likes) {
-      checkCancelled.run();
-      if ((pattern.matches(text, checkCancelled) != several.isNotSpecified()) == decisive) {
+      charge(text.length());
+      if ((pattern.matches(this, text) != several.isNotSpecified()) == decisive) {
         return decisive;
       }
     }
     return several.hasNull() ? null : Boolean.valueOf(!decisive);
   }
 
-  private UTF8String element(String text) {
-    share.add(ELEMENT_BYTES + text.length());
-    return UTF8String.fromString(text);
+  private Object extract(Regex regex, Text text, int group) {
+    boolean all = call instanceof RegExpExtractAll;
+    List<UTF8String> found = new ArrayList<>();
+    RegexMatches matches = regex.matches(this, text, 0);
+    while ((all || found.isEmpty()) && matches.next()) {
+      RegExpExtractBase$.MODULE$.checkGroupIndex(call.prettyName(), regex.groups(), group);
+      found.add(element(matches.group(group)));
+    }
+    if (all) {
+      return new GenericArrayData(found.toArray());
+    }
+    return found.isEmpty() ? UTF8String.EMPTY_UTF8 : found.get(0);
   }
 
-  /** Splits as {@link String#split} does, except that an empty pattern adds no empty last part. */
-  private List<UTF8String> split(LinearPattern pattern, String text, int limit) {
+  private UTF8String element(Text text) {
+    share.add(ELEMENT_BYTES + text.length());
+    return UTF8String.fromBytes(text.toBytes());
+  }
+
+  /**
+   * Splits at the pattern in an argument as {@link String#split} does, except that an empty pattern
+   * adds no empty last part.
+   */
+  private List<UTF8String> split(Text text, Object[] arguments, int position, int limit) {
     List<UTF8String> parts = new ArrayList<>();
-    boolean everywhere = sources[pattern == compiled[1] ? 1 : 2].numBytes() == 0;
-    LinearPattern.Search search = pattern.search(text);
+    boolean everywhere = arguments[position].equals(UTF8String.EMPTY_UTF8);
+    RegexMatches matches = regex(arguments, position).matches(this, text, 0);
     int from = 0;
-    while ((limit <= 0 || parts.size() < limit - 1) && search.find()) {
-      if (search.end() > 0 && !(everywhere && search.start() == text.length())) {
-        parts.add(element(text.substring(from, search.start())));
-        from = search.end();
+    while ((limit <= 0 || parts.size() < limit - 1) && matches.next()) {
+      if (matches.end() > 0 && !(everywhere && matches.start() == text.length())) {
+        parts.add(element(text.slice(from, matches.start())));
+        from = matches.end();
       }
     }
-    parts.add(element(text.substring(from)));
+    parts.add(element(text.slice(from, text.length())));
     return parts;
   }
 
-  private Object map(String text, Object[] arguments) {
+  private Object map(Text text, Object[] arguments) {
     ArrayBasedMapBuilder map = new ArrayBasedMapBuilder(type, type);
-    for (UTF8String pair : split(pattern(arguments, 1), text, -1)) {
-      List<UTF8String> entry = split(pattern(arguments, 2), pair.toString(), 2);
+    for (UTF8String pair : split(text, arguments, /* position= */ 1, /* limit= */ -1)) {
+      List<UTF8String> entry = split(textOf(pair), arguments, /* position= */ 2, /* limit= */ 2);
       map.put(entry.get(0), entry.size() < 2 ? null : entry.get(1));
     }
     return map.build();
   }
 
-  private UTF8String replace(LinearPattern pattern, String text, String replacement, int start) {
+  /** The start counts UTF-16 units, and anchors do not see the text before it. */
+  private UTF8String replace(Regex regex, String text, Text replacement, int start) {
     if (start > 0 && start >= text.length()) {
       return UTF8String.fromString(text);
     }
-    String rest = text.substring(start);
-    StringBuilder result = new StringBuilder().append(text, 0, start);
-    LinearPattern.Search search = pattern.search(rest);
-    int from = 0;
-    while (search.find()) {
-      result.append(rest, from, search.start());
-      from = search.end();
-      share.add(replacement.length());
-      int at = 0;
-      while (at < replacement.length()) {
-        char next = replacement.charAt(at++);
-        if (next != '\\' && next != '$') {
-          result.append(next);
-        } else if (at == replacement.length()) {
-          throw invalidReplacement(at);
-        } else if (next == '\\') {
-          result.append(replacement.charAt(at++));
-        } else {
-          at = appendGroup(pattern, search, replacement, at, result);
-        }
-      }
-    }
-    return UTF8String.fromString(result.append(rest, from, rest.length()).toString());
+    boolean splitsPair = start > 0 && Character.isLowSurrogate(text.charAt(start));
+    int from = splitsPair ? start + 1 : start;
+    Text rest = regex.matches(this, Text.of(text.substring(from)), 0).replaceAll(replacement);
+    return UTF8String.fromString(text.substring(0, from) + rest);
   }
 
-  /** Appends the group whose number or name starts at a position, and returns the next position. */
-  private int appendGroup(
-      LinearPattern pattern,
-      LinearPattern.Search search,
-      String replacement,
-      int start,
-      StringBuilder result) {
-    int end = start + 1;
-    int group = digit(replacement, start);
-    if (replacement.charAt(start) == '{') {
-      end = replacement.indexOf('}', start) + 1;
-      group = end == 0 ? -1 : pattern.syntax().group(replacement.substring(start + 1, end - 1));
-    } else {
-      // As in Java, further digits belong to the number as long as such a group exists.
-      while (group >= 0
-          && digit(replacement, end) >= 0
-          && 10 * group + digit(replacement, end) <= pattern.syntax().groups()) {
-        group = 10 * group + digit(replacement, end++);
-      }
-    }
-    if (group < 0 || group > pattern.syntax().groups()) {
-      throw invalidReplacement(start);
-    }
-    String value = search.group(group);
-    share.add(value.length());
-    result.append(value);
-    return end;
+  @Override
+  public DataType resultType() {
+    return DataType.STRING;
   }
 
-  private static int digit(String text, int at) {
-    return at < text.length() ? "0123456789".indexOf(text.charAt(at)) : -1;
+  @Override
+  public void warn(EvaluationError condition, String message) {
+    throw new IllegalStateException("A pattern raised a warning: " + message);
   }
 
-  private static SqlException invalidReplacement(int position) {
-    return SqlError.INVALID_ARGUMENT.exception(
-        "The replacement is invalid at position %d. Write $1 or ${name} for a group of the pattern, and \\$ or \\\\ for these characters.",
-        position);
+  @Override
+  public void charge(long steps) {
+    share.budget().checkCancelled();
+  }
+
+  @Override
+  public void reserve(long bytes) {
+    share.add((double) bytes);
   }
 }

@@ -5,14 +5,13 @@ import static io.arrowraft.sql.expression.limit.ValueSizes.ELEMENT_BYTES;
 import static io.arrowraft.sql.expression.limit.ValueSizes.isNested;
 import static java.util.concurrent.TimeUnit.DAYS;
 
-import io.arrowraft.spark.planner.catalyst.CollationCalls;
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.ArrayInsert;
 import org.apache.spark.sql.catalyst.expressions.ArrayJoin;
 import org.apache.spark.sql.catalyst.expressions.ArrayRepeat;
@@ -121,8 +120,8 @@ public final class ResultSizes {
   }
 
   /**
-   * Returns whether a result is about as large as the arguments together, or short. This includes
-   * all functions that the stores evaluate.
+   * Returns whether a result is about as large as the arguments together, or short. The library
+   * calls that do not meter themselves are those of collations.
    */
   static boolean isLinear(Expression node) {
     if (node instanceof StringReplace replace) {
@@ -147,9 +146,9 @@ public final class ResultSizes {
         || node instanceof Sha1
         || node instanceof Sha2
         || node instanceof DateFormatClass
+        || (node instanceof LibraryCall && !(node instanceof LimitedCall))
         || (node instanceof StaticInvoke call
-            && (call.staticObject() == CharVarcharCodegenUtils.class
-                || call.staticObject() == CollationCalls.class));
+            && call.staticObject() == CharVarcharCodegenUtils.class);
   }
 
   /** Returns the bytes that a call may allocate for each byte of its arguments. */
@@ -157,9 +156,6 @@ public final class ResultSizes {
     if (isLinear(call) || call instanceof Like || call instanceof MultiLikeBase) {
       return 1;
     } else if (PatternFunctions.implement(call)) {
-      return ENCODED;
-    } else if (isVariant(call) && List.of("parse", "extract", "at").contains(method(call))) {
-      // These build no tree.
       return ENCODED;
     }
     List<Expression> arguments = list(call.children());
@@ -179,7 +175,7 @@ public final class ResultSizes {
         : ENCODED;
   }
 
-  /** Returns the name of the method that implements one of MySQL's functions, or "". */
+  /** Returns the name of the method that implements one of Spark's functions, or "". */
   static String method(Expression call) {
     return call instanceof StaticInvoke invoke ? invoke.functionName() : "";
   }
@@ -203,21 +199,13 @@ public final class ResultSizes {
   /** Returns the bytes that a call creates by repeating an argument. Any argument may be null. */
   static double repeated(Expression call, Object[] arguments) {
     String method = method(call);
-    if (call instanceof StringRepeat || method.equals("repeat")) {
+    if (call instanceof StringRepeat) {
       return bytes(arguments[0]) * number(arguments[1]);
     } else if (call instanceof StringSpace) {
       return number(arguments[0]);
     } else if (call instanceof StringLPad || call instanceof StringRPad || method.endsWith("pad")) {
       boolean wide = arguments[2] instanceof UTF8String filler && !filler.isFullAscii();
       return number(arguments[1]) * (wide ? 4 : 1);
-    } else if (method.equals("exportSet")) {
-      return Long.SIZE * Arrays.stream(arguments).mapToDouble(ResultSizes::bytes).sum();
-    } else if (method.equals("resize")) {
-      return number(arguments[1]);
-    } else if (method.equals("parse") && arguments[0] instanceof UTF8String document) {
-      return ELEMENT_BYTES * separators(document);
-    } else if (method.equals("extract") && isVariant(call)) {
-      return ENCODED * ValueSizes.of(arguments[0]) * count(arguments[1]);
     } else if (call instanceof FormatNumber) {
       return arguments[1] instanceof Number ? PARSED * number(arguments[1]) : 0;
     } else if (call instanceof FormatString) {
@@ -289,14 +277,6 @@ public final class ResultSizes {
     return ExpressionLimits.applyEverywhere(value).eval(null) instanceof Number number
         ? Math.abs(number.doubleValue())
         : 0;
-  }
-
-  /** Returns about how many names and values a JSON text has. */
-  private static double separators(UTF8String document) {
-    return (double)
-        IntStream.range(0, document.numBytes())
-            .filter(i -> document.getByte(i) == ',' || document.getByte(i) == ':')
-            .count();
   }
 
   private static double formatted(Object[] arguments) {

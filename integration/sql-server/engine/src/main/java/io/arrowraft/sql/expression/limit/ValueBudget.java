@@ -1,7 +1,10 @@
 package io.arrowraft.sql.expression.limit;
 
+import io.arrowraft.function.Warning;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.sql.session.SqlErrors;
 import io.arrowraft.sql.session.StatementContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +40,7 @@ public final class ValueBudget implements AutoCloseable {
 
   private final TaskContext task;
   private final boolean planning;
-  private final List<Share> shares = new ArrayList<>();
+  private final List<Runnable> closeActions = new ArrayList<>();
 
   /** Null on a remote executor, outside a statement, and after {@link #close}. */
   private StatementContext statement;
@@ -191,8 +194,21 @@ public final class ValueBudget implements AutoCloseable {
 
   Share newShare(String function) {
     Share share = new Share(this, function);
-    shares.add(share);
+    onClose(() -> share.patterns = null);
     return share;
+  }
+
+  void onClose(Runnable action) {
+    closeActions.add(action);
+  }
+
+  /** Passes a warning to the statement. A task on a remote executor has none. */
+  void warn(Warning warning) {
+    if (task == null) {
+      Warnings.add(SqlErrors.errorOf(warning.condition()), warning.message());
+    } else if (statement != null) {
+      statement.warnings().add(warning);
+    }
   }
 
   @Override
@@ -201,8 +217,8 @@ public final class ValueBudget implements AutoCloseable {
       statement.release(Math.max(0, reserved - COPIES * retained));
     }
     statement = null;
-    shares.forEach(share -> share.patterns = null);
-    shares.clear();
+    closeActions.forEach(Runnable::run);
+    closeActions.clear();
   }
 
   /** The part of a budget that one expression holds. */

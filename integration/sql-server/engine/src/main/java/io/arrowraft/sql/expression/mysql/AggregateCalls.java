@@ -3,7 +3,6 @@ package io.arrowraft.sql.expression.mysql;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.runtime.MySqlStrings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -91,8 +90,8 @@ public final class AggregateCalls {
     Expression whole =
         complete(
             "group_concat", function, distinct, distinct ? distinctOrder(values, order) : order);
-    return CatalystNodes.invokeWithSeverity(
-        MySqlStrings.class, "cut", whole.dataType(), whole, lengthMax);
+    return CatalystNodes.callWithSeverity(
+        "mysql.group_concat_limit", whole.dataType(), whole, lengthMax);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.spark.planner.catalyst.Trees.seq;
-
+import io.arrowraft.sql.expression.limit.LimitedCall;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.analysis.AnsiTypeCoercion;
@@ -11,13 +10,12 @@ import org.apache.spark.sql.catalyst.expressions.EvalMode;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Literal$;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.types.DataType;
 import scala.Option;
 import scala.PartialFunction;
 
 /**
- * Creates the Catalyst nodes of which MySQL's functions consist: literals, casts and static calls.
+ * Creates the Catalyst nodes of which MySQL's functions consist: literals, casts and library calls.
  */
 final class CatalystNodes {
   private static final PartialFunction<Expression, Expression> SPARK_COERCION =
@@ -26,19 +24,18 @@ final class CatalystNodes {
   private CatalystNodes() {}
 
   static Literal literal(Object value) {
-    return Literal$.MODULE$.apply(value);
+    return Literal$.MODULE$.apply(value instanceof Enum<?> constant ? constant.name() : value);
   }
 
   static Literal nullOf(DataType type) {
     return new Literal(null, type);
   }
 
-  /** Calls a static method whose last argument is the severity of an invalid value. */
-  static Expression invokeWithSeverity(
-      Class<?> owner, String method, DataType type, Expression... arguments) {
+  /** Calls a library function whose last argument is the severity of an invalid value. */
+  static Expression callWithSeverity(String function, DataType type, Expression... arguments) {
     List<Expression> all = new ArrayList<>(List.of(arguments));
     all.add(literal(EvaluationModes.invalidValueSeverity()));
-    return invoke(owner, method, type, true, all);
+    return call(function, type, all);
   }
 
   static Expression cast(Expression value, DataType type) {
@@ -52,27 +49,13 @@ final class CatalystNodes {
     return new Cast(value, value.dataType(), Option.apply(EvaluationModes.sessionZone()));
   }
 
-  /** Calls a static method. The result is NULL if an argument is NULL. */
-  static Expression invoke(Class<?> owner, String method, DataType type, Expression... arguments) {
-    return invoke(owner, method, type, true, List.of(arguments));
+  /** Calls a function of the library, such as {@code mysql.to_days}. */
+  static Expression call(String function, DataType type, Expression... arguments) {
+    return call(function, type, List.of(arguments));
   }
 
-  static Expression invoke(
-      Class<?> owner,
-      String method,
-      DataType type,
-      boolean deterministic,
-      List<Expression> arguments) {
-    return new StaticInvoke(
-        owner,
-        type,
-        method,
-        seq(arguments),
-        seq(List.of()),
-        true,
-        true,
-        deterministic,
-        Option.empty());
+  static Expression call(String function, DataType type, List<Expression> arguments) {
+    return LimitedCall.of(function, type, arguments);
   }
 
   /**

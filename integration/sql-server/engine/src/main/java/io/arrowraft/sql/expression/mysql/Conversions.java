@@ -1,12 +1,12 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.callWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
-import static io.arrowraft.sql.expression.mysql.DeclaredColumns.castDate;
 import static io.arrowraft.sql.expression.mysql.EvaluationModes.sessionZone;
+import static io.arrowraft.sql.expression.mysql.EvaluationModes.zoneArgument;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BINARY;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BOOLEAN;
@@ -32,18 +32,10 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isUntyped;
+import static io.arrowraft.sql.expression.mysql.ZeroDateOperands.castDate;
 
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MySqlConversions;
-import io.arrowraft.sql.expression.runtime.MySqlDatePatterns;
-import io.arrowraft.sql.expression.runtime.MySqlDateText;
-import io.arrowraft.sql.expression.runtime.MySqlDates;
-import io.arrowraft.sql.expression.runtime.MySqlJson;
-import io.arrowraft.sql.expression.runtime.MySqlNumbers;
-import io.arrowraft.sql.expression.runtime.MySqlStrings;
-import io.arrowraft.sql.expression.runtime.WideNumbers;
 import io.arrowraft.sql.expression.value.ConstantOrigin;
-import io.arrowraft.table.ZeroDates;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -88,22 +80,22 @@ final class Conversions {
     } else if (isString(value)) {
       return DeclaredColumns.plain(value);
     } else if (isDate(value)) {
-      return DeclaredColumns.ifZero(
-          value, CatalystNodes.literal(ZeroDates.TEXT), cast(value, STRING));
+      return call("mysql.date_text", STRING, value);
     } else if (isBoolean(value)) {
       return cast(number(value), STRING);
     } else if (isFloating(value)) {
-      String method = value.dataType() instanceof FloatType ? "floatText" : "doubleText";
-      return invoke(MySqlNumbers.class, method, STRING, value);
+      return call(
+          value.dataType() instanceof FloatType ? "mysql.float_text" : "mysql.double_text",
+          STRING,
+          value);
     } else if (isTimestamp(value)) {
-      return invoke(
-          MySqlDateText.class, "datetimeText", STRING, datetime(value), shownDigits(value));
+      return call("mysql.datetime_text", STRING, datetime(value), shownDigits(value));
     } else if (isTime(value)) {
-      return invoke(MySqlDateText.class, "timeText", STRING, value, shownDigits(value));
+      return call("mysql.time_text", STRING, value, shownDigits(value));
     } else if (isJson(value)) {
-      return invoke(MySqlJson.class, "text", STRING, value);
+      return call("mysql.json_text", STRING, value);
     } else if (isBinary(value)) {
-      return invoke(MySqlStrings.class, "decode", STRING, value);
+      return call("mysql.from_utf8", STRING, value);
     }
     return cast(value, STRING);
   }
@@ -132,14 +124,9 @@ final class Conversions {
       return cast(value, DOUBLE);
     } else if (mayBeHexadecimalLiteral(value)) {
       return Decimals.unsigned(
-          invoke(
-              MySqlNumbers.class,
-              "hexadecimalLiteral",
-              BIGINT,
-              value,
-              literal(value.containsTag(DIGITS))));
+          call("mysql.hexadecimal_literal", BIGINT, value, literal(value.containsTag(DIGITS))));
     } else if (isString(value) || isBinary(value) || isJson(value)) {
-      return invokeWithSeverity(MySqlConversions.class, "toDouble", DOUBLE, numberText(value));
+      return callWithSeverity("mysql.to_double", DOUBLE, numberText(value));
     } else if (isDateOrTimestamp(value) || isTime(value)) {
       return temporalNumber(value);
     }
@@ -156,16 +143,15 @@ final class Conversions {
   }
 
   private static Expression temporalNumber(Expression value) {
+    if (isDate(value)) {
+      return call("mysql.date_number", BIGINT, value);
+    }
     int scale = FractionDigits.of(value).orElse(FractionDigits.MAX);
     DecimalType type = new DecimalType(DATETIME_DIGITS + scale, scale);
     Expression number =
-        invoke(
-            MySqlConversions.class,
-            "temporalNumber",
-            type,
-            text(value),
-            literal(type.precision()),
-            literal(type.scale()));
+        isTime(value)
+            ? call("mysql.time_number", type, value)
+            : call("mysql.date_number", type, datetime(value));
     return scale == 0 ? cast(number, BIGINT) : number;
   }
 
@@ -176,18 +162,17 @@ final class Conversions {
       return cast(WideDecimals.castTo(value, type.precision(), type.scale()), type);
     }
     return isString(value) || isJson(value)
-        ? invokeWithSeverity(
-            MySqlConversions.class,
-            "toDecimal",
-            type,
-            numberText(value),
-            literal(type.precision()),
-            literal(type.scale()))
-        : cast(number(value), type);
+        ? callWithSeverity("mysql.to_decimal", type, numberText(value))
+        : castNumber(number(value), type);
+  }
+
+  /** The digits that Spark's own cast gives a double depend on the Java version. */
+  private static Expression castNumber(Expression number, DecimalType type) {
+    return isFloating(number) ? call("spark.cast", type, number) : cast(number, type);
   }
 
   static Expression numberText(Expression value) {
-    return isJson(value) ? invoke(MySqlJson.class, "numberText", STRING, value) : text(value);
+    return isJson(value) ? call("mysql.json_number_text", STRING, value) : text(value);
   }
 
   static Expression real(Expression value) {
@@ -195,7 +180,7 @@ final class Conversions {
       return NumericVariables.real(value);
     }
     return WideDecimals.isWide(value)
-        ? invoke(WideNumbers.class, "toDouble", DOUBLE, WideDecimals.digits(value))
+        ? call("mysql.wide_to_double", DOUBLE, WideDecimals.digits(value))
         : cast(number(value), DOUBLE);
   }
 
@@ -208,7 +193,7 @@ final class Conversions {
   static Expression integer(Expression given, boolean unsigned) {
     Expression value = DeclaredColumns.numberedChoice(given);
     if (isString(value)) {
-      return invokeWithSeverity(MySqlConversions.class, "toBits", BIGINT, value);
+      return callWithSeverity("mysql.to_integer", BIGINT, value);
     } else if (isJson(value)) {
       return rounded(value);
     }
@@ -217,11 +202,10 @@ final class Conversions {
             ? WideDecimals.toInteger(value, RoundingMode.HALF_UP)
             : number(value);
     if (isFloating(number)) {
-      return invoke(MySqlConversions.class, "nearestLong", BIGINT, number);
+      return call("mysql.to_integer", BIGINT, number);
     }
     return isDecimal(number) && Decimals.integerDigits(number) > BIGINT_DIGITS
-        ? invokeWithSeverity(
-            MySqlConversions.class, "nearestBits", BIGINT, number, literal(unsigned))
+        ? callWithSeverity("mysql.to_integer", BIGINT, number, literal(unsigned))
         : cast(rounded(number), BIGINT);
   }
 
@@ -229,7 +213,7 @@ final class Conversions {
     if (isString(value)) {
       return value;
     } else if (isJson(value)) {
-      return invoke(MySqlJson.class, "integer", BIGINT, value);
+      return call("mysql.json_integer", BIGINT, value);
     } else if (isInteger(value)) {
       return value;
     }
@@ -254,23 +238,17 @@ final class Conversions {
       return castDate(value, DATETIME);
     } else if (isTime(value)) {
       Expression today = new CurrentDate(Option.apply(sessionZone()));
-      return invoke(MySqlDates.class, "onDay", DATETIME, today, value);
+      return call("mysql.timestamp", DATETIME, today, value);
     }
-    return parsedDatetime("toDatetime", value, DATETIME);
+    return parsedDatetime("mysql.to_datetime", value, DATETIME);
   }
 
   /**
    * Converts a value that is not a date to a DATETIME or TIMESTAMP, with one of the lenient
-   * methods.
+   * functions.
    */
-  static Expression parsedDatetime(String method, Expression value, DataType type) {
-    return invokeWithSeverity(
-        MySqlConversions.class,
-        method,
-        type,
-        unquoted(value),
-        literal(sessionZone()),
-        literal(type instanceof TimestampType));
+  static Expression parsedDatetime(String function, Expression value, DataType type) {
+    return callWithSeverity(function, type, unquoted(value), zoneArgument());
   }
 
   static Expression date(Expression value) {
@@ -281,19 +259,19 @@ final class Conversions {
     if (isUntyped(value) || value.dataType() instanceof DayTimeIntervalType) {
       return cast(value, TIME);
     } else if (isDateOrTimestamp(value)) {
-      return invoke(MySqlDates.class, "timeOfDay", TIME, datetime(value));
+      return call("mysql.time", TIME, datetime(value));
     }
-    return invokeWithSeverity(MySqlConversions.class, "toTime", TIME, unquoted(value));
+    return callWithSeverity("mysql.to_time", TIME, unquoted(value));
   }
 
   private static Expression unquoted(Expression value) {
-    return isJson(value) ? invoke(MySqlJson.class, "unquote", STRING, value) : text(value);
+    return isJson(value) ? call("mysql.json_unquote", STRING, value) : text(value);
   }
 
   /** Converts to a JSON document. A string is parsed. */
   static Expression jsonDocument(Expression value) {
     return isString(value) || isBinary(value)
-        ? invoke(MySqlJson.class, "parse", JSON, text(value))
+        ? call("mysql.json_parse", JSON, text(value))
         : jsonValue(value);
   }
 
@@ -303,9 +281,13 @@ final class Conversions {
       return new ToVariantObject(value);
     } else if (isTimestamp(value)) {
       Expression format = literal("%Y-%m-%d %H:%i:%s.%f");
-      return cast(invoke(MySqlDatePatterns.class, "format", STRING, datetime(value), format), JSON);
+      return jsonValue(call("mysql.date_format", STRING, datetime(value), format));
+    } else if (isDate(value) || isTime(value) || isBinary(value)) {
+      return jsonValue(text(value));
     }
-    return cast(isDate(value) || isTime(value) || isBinary(value) ? text(value) : value, JSON);
+    return isString(value) || isNumber(value) || isBoolean(value)
+        ? call("mysql.to_json", JSON, value)
+        : cast(value, JSON);
   }
 
   /** Converts for storage in a column, and fails where MySQL's strict mode fails. */
@@ -318,7 +300,7 @@ final class Conversions {
           "A value of type %s cannot be converted to %s.", value.dataType().sql(), type.sql());
     } else if (isBoolean(target)) {
       Expression source = isBinary(value) ? number(value) : value;
-      return invoke(MySqlNumbers.class, "parseBoolean", BOOLEAN, numberText(source));
+      return call("mysql.parse_boolean", BOOLEAN, numberText(source));
     } else if (isNumber(target)) {
       return cast(toNumber(value, target), type);
     } else if (isString(target)) {
@@ -329,8 +311,7 @@ final class Conversions {
       return date(value);
     } else if (isTimestamp(target)) {
       return type instanceof TimestampType && !isDateOrTimestamp(value)
-          ? invoke(
-              MySqlDateText.class, "parseInstant", type, unquoted(value), literal(sessionZone()))
+          ? call("mysql.parse_timestamp", type, unquoted(value), zoneArgument())
           : castDate(datetime(value), type);
     } else if (isTime(target)) {
       return time(value);
@@ -340,14 +321,12 @@ final class Conversions {
 
   private static Expression toNumber(Expression value, Expression target) {
     if (isInteger(target)) {
-      return isString(value)
-          ? invoke(MySqlNumbers.class, "parseRounded", BIGINT, value)
-          : rounded(value);
+      return isString(value) ? call("mysql.parse_integer", BIGINT, value) : rounded(value);
     } else if (isDecimal(target)) {
       return isString(value) || isJson(value) ? numberText(value) : number(value);
     }
     return target.dataType() instanceof FloatType
-        ? invoke(MySqlNumbers.class, "toFloat", DataTypes.FloatType, real(value))
+        ? call("mysql.to_float", DataTypes.FloatType, real(value))
         : real(value);
   }
 

@@ -1,14 +1,12 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isUntyped;
 
 import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
-import io.arrowraft.sql.expression.runtime.WideNumbers;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
@@ -71,14 +69,7 @@ final class DecimalComparisons {
   private static Expression compareWithConstant(
       Operator operator, Expression column, Expression constant) {
     DecimalType type = (DecimalType) column.dataType();
-    Expression bound =
-        invoke(
-            WideNumbers.class,
-            "adjacent",
-            type,
-            WideDecimals.digits(constant),
-            literal(type.precision()),
-            literal(type.scale()));
+    Expression bound = call("mysql.wide_adjacent", type, WideDecimals.digits(constant));
     Expression includesBound = operator.of(WideDecimals.key(bound), WideDecimals.key(constant));
     return new And(
         operator.weak().of(column, bound),

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.coerced;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Decimals.PRECISION_MAX;
 import static io.arrowraft.sql.expression.mysql.Decimals.integerDigits;
@@ -11,8 +11,7 @@ import static io.arrowraft.sql.expression.mysql.Decimals.scale;
 import static io.arrowraft.sql.expression.mysql.Decimals.usedScale;
 import static io.arrowraft.sql.expression.mysql.WideDecimals.digits;
 
-import io.arrowraft.sql.expression.runtime.MySqlOperators;
-import io.arrowraft.table.evaluation.MySqlDecimals;
+import io.arrowraft.function.number.MySqlDecimals;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.stream.Stream;
@@ -68,11 +67,11 @@ final class DecimalOperators {
   }
 
   private static Expression additive(
-      SparkOperator operator, String method, Expression left, Expression right) {
+      SparkOperator operator, String function, Expression left, Expression right) {
     List<Expression> operands = List.of(left, right);
     int integerDigits = Math.max(integerDigits(left), integerDigits(right)) + 1;
     return needsWide(operands, integerDigits, Math.max(usedScale(left), usedScale(right)))
-        ? WideDecimals.of(WideDecimals.call(method, digits(left), digits(right)), operands)
+        ? WideDecimals.of(WideDecimals.compute(function, digits(left), digits(right)), operands)
         : Decimals.shown(inSpark(operator, left, right), operands);
   }
 
@@ -118,7 +117,7 @@ final class DecimalOperators {
     }
     int kept = Math.max(CAPPED_SCALE_MAX, Decimals.largest(operands, Decimals::usedScale));
     return WideDecimals.of(
-        WideDecimals.call("multiply", digits(left), digits(right)), shown, Math.min(used, kept));
+        WideDecimals.compute("multiply", digits(left), digits(right)), shown, Math.min(used, kept));
   }
 
   static Expression divide(Expression dividend, Expression divisor) {
@@ -154,11 +153,11 @@ final class DecimalOperators {
             operands);
   }
 
-  private static Expression wideDivision(String method, Expression dividend, Expression divisor) {
-    return WideDecimals.call(
-        method,
+  private static Expression wideDivision(String function, Expression dividend, Expression divisor) {
+    return WideDecimals.compute(
+        function,
         digits(dividend),
-        WideDecimals.call(
+        WideDecimals.compute(
             "divisor", digits(divisor), literal(EvaluationModes.divisionByZeroSeverity())));
   }
 
@@ -173,19 +172,15 @@ final class DecimalOperators {
     return usual.dataType().equals(exact.dataType()) ? usual : exact;
   }
 
-  /** Returns a quotient that is truncated to a scale. See also {@link StoreArithmetic}. */
+  /** Returns a quotient that is truncated to a scale. */
   private static Expression quotient(Expression dividend, Expression divisor, int scale) {
-    // Two spare digits prove to the connector that the rewritten form cannot overflow.
     int precision =
-        Math.min(PRECISION_MAX, integerDigits(dividend) + usedScale(divisor) + 2 + scale);
-    return invoke(
-        MySqlOperators.class,
-        "quotient",
+        Math.min(PRECISION_MAX, integerDigits(dividend) + usedScale(divisor) + Math.max(1, scale));
+    return call(
+        "mysql.divide",
         new DecimalType(precision, scale),
         Decimals.decimal(dividend),
         Decimals.decimal(divisor),
-        literal(precision),
-        literal(scale),
         literal(EvaluationModes.divisionByZeroSeverity()));
   }
 }

@@ -1,16 +1,16 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isDecimal;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
 
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.runtime.MySqlOperators;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.apache.spark.sql.catalyst.expressions.Cast;
@@ -20,7 +20,6 @@ import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.Decimal;
@@ -43,7 +42,7 @@ final class Decimals {
   static final int PRECISION_MAX = DecimalType.MAX_PRECISION();
 
   static final DataType UNSIGNED = new DecimalType(20, 0);
-  private static final String TO_UNSIGNED = "unsigned";
+  private static final String TO_UNSIGNED = "mysql.unsigned";
   private static final TreeNodeTag<Boolean> SHOWN = new TreeNodeTag<>("arrowraft.shown");
 
   private static final TreeNodeTag<Integer> PADDED_SCALE =
@@ -157,7 +156,7 @@ final class Decimals {
 
   /** Reads 64 bits as a BIGINT UNSIGNED. */
   static Expression unsigned(Expression bits) {
-    return invoke(MySqlOperators.class, TO_UNSIGNED, UNSIGNED, bits);
+    return call(TO_UNSIGNED, UNSIGNED, bits);
   }
 
   /** Returns the 64 bits of a BIGINT UNSIGNED, or null if the value has another type. */
@@ -169,9 +168,8 @@ final class Decimals {
         && number.toJavaBigInteger().bitLength() == Long.SIZE) {
       return literal(number.toJavaBigInteger().longValue());
     }
-    return ConstantCall.unwrap(value) instanceof StaticInvoke call
-            && call.functionName().equals(TO_UNSIGNED)
-        ? call.arguments().head()
+    return ConstantCall.unwrap(value) instanceof LibraryCall call && call.name().equals(TO_UNSIGNED)
+        ? call.arguments().get(0)
         : null;
   }
 
@@ -181,8 +179,7 @@ final class Decimals {
 
   /** Converts a decimal without a fraction to a signed or unsigned BIGINT, or fails. */
   static Expression checked(Expression integer, boolean unsigned) {
-    Expression bits =
-        invoke(MySqlOperators.class, "checkedBits", BIGINT, integer, literal(unsigned));
+    Expression bits = call("mysql.checked_bits", BIGINT, integer, literal(unsigned));
     return unsigned ? unsigned(bits) : bits;
   }
 }

@@ -1,42 +1,32 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
-import static io.arrowraft.sql.expression.mysql.EvaluationModes.sessionZone;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isBoolean;
-import static io.arrowraft.sql.expression.mysql.OperandTypes.isDateOrTimestamp;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isDecimal;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
 
+import io.arrowraft.function.number.MySqlDecimals;
+import io.arrowraft.function.text.EnumMembers;
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.runtime.DeclaredValues;
-import io.arrowraft.sql.expression.runtime.MySqlOperators;
-import io.arrowraft.table.ZeroDates;
-import io.arrowraft.table.evaluation.MySqlDecimals;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Abs;
-import org.apache.spark.sql.catalyst.expressions.ArrayPosition;
 import org.apache.spark.sql.catalyst.expressions.BitwiseAnd;
 import org.apache.spark.sql.catalyst.expressions.CaseWhen;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
-import org.apache.spark.sql.catalyst.expressions.CurrentDate;
-import org.apache.spark.sql.catalyst.expressions.CurrentTimestampLike;
-import org.apache.spark.sql.catalyst.expressions.DateAdd;
-import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.FrameLessOffsetWindowFunction;
 import org.apache.spark.sql.catalyst.expressions.Greatest;
@@ -49,27 +39,21 @@ import org.apache.spark.sql.catalyst.expressions.Remainder;
 import org.apache.spark.sql.catalyst.expressions.Round;
 import org.apache.spark.sql.catalyst.expressions.RowNumberLike;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
-import org.apache.spark.sql.catalyst.expressions.TruncTimestamp;
 import org.apache.spark.sql.catalyst.expressions.WindowExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.First;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Last;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Max;
 import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
-import org.apache.spark.sql.catalyst.util.DateTimeUtils;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DateType;
-import org.apache.spark.sql.types.TimestampType;
 import scala.Tuple2;
 
 /**
  * The expressions for values that mean more than their Spark type says: the members of an ENUM or a
- * SET, numbers with a display format, unsigned integers, and zero dates.
+ * SET, numbers with a display format, and unsigned integers.
  */
 final class DeclaredColumns {
-  static final String NON_NEGATIVE = "nonNegative";
+  private static final String NON_NEGATIVE = "mysql.non_negative";
   private static final DeclaredType UNSIGNED = new DeclaredType("bigint", List.of(), true, false);
 
   private static final TreeNodeTag<Boolean> STAYS_UNSIGNED =
@@ -83,14 +67,11 @@ final class DeclaredColumns {
     if (type == null) {
       return value;
     }
-    return type.name().equals("enum")
-        ? new ArrayPosition(literal(type.members().toArray(String[]::new)), cast(value, STRING))
-        : invoke(
-            DeclaredValues.class,
-            "setBits",
-            BIGINT,
-            value,
-            literal(String.join(",", type.members())));
+    return call(
+        type.name().equals("enum") ? "mysql.enum_number" : "mysql.set_number",
+        BIGINT,
+        cast(value, STRING),
+        literal(EnumMembers.encode(type.members())));
   }
 
   /** Like {@link #numbered}, but also for a choice that can return an ENUM or SET column. */
@@ -120,13 +101,7 @@ final class DeclaredColumns {
     Expression plain =
         Conversions.text(
             display.scale() < 0 || isDecimal(value) ? plain(value) : Conversions.real(value));
-    return invoke(
-        DeclaredValues.class,
-        "display",
-        STRING,
-        plain,
-        literal(display.scale()),
-        literal(display.width()));
+    return call("mysql.display", STRING, plain, literal(display.scale()), literal(display.width()));
   }
 
   /** Returns a value without the declared type of its column. */
@@ -204,7 +179,7 @@ final class DeclaredColumns {
     return value instanceof BitwiseAnd
         || value instanceof RowNumberLike
         || value instanceof RankLike
-        || (value instanceof StaticInvoke call && call.functionName().equals(NON_NEGATIVE))
+        || (value instanceof LibraryCall call && call.name().equals(NON_NEGATIVE))
         || DeclaredType.of(value).filter(DeclaredType::isUnsignedInteger).isPresent();
   }
 
@@ -230,46 +205,6 @@ final class DeclaredColumns {
 
   /** Makes a BIGINT unsigned. It fails if it is negative. */
   static Expression nonNegative(Expression value) {
-    return invoke(MySqlOperators.class, NON_NEGATIVE, BIGINT, value);
-  }
-
-  /** Casts between dates and timestamps. A zero date remains one in every time zone. */
-  static Expression castDate(Expression value, DataType type) {
-    if ((value.dataType() instanceof TimestampType) == (type instanceof TimestampType)
-        || DateTimeUtils.getZoneId(sessionZone()).normalized().equals(ZoneOffset.UTC)) {
-      return cast(value, type);
-    }
-    return ifZero(value, zero(type), cast(value, type));
-  }
-
-  /** Returns NULL for a zero date, which is not a day of the calendar. */
-  static Expression nonZero(Expression date) {
-    return ifZero(date, nullOf(date.dataType()), date);
-  }
-
-  /** Chooses between two results, with operators that the stores and Spark can evaluate. */
-  static Expression ifZero(Expression date, Expression forZero, Expression otherwise) {
-    return mayBeZero(date)
-        ? new If(new EqualTo(date, zero(date.dataType())), forZero, otherwise)
-        : otherwise;
-  }
-
-  private static Literal zero(DataType type) {
-    return new Literal(
-        type instanceof DateType ? (Object) ZeroDates.DAYS : (Object) ZeroDates.MICROS, type);
-  }
-
-  /** Excludes the clock and the results of arithmetic, so that nested calls are not repeated. */
-  private static boolean mayBeZero(Expression value) {
-    if (!isDateOrTimestamp(value) || !value.deterministic()) {
-      return false;
-    } else if (value instanceof Cast cast) {
-      return mayBeZero(cast.child());
-    }
-    return !(value instanceof CurrentTimestampLike
-        || value instanceof CurrentDate
-        || value instanceof TruncTimestamp
-        || value.children().exists(OperandTypes::isInterval)
-        || value instanceof DateAdd);
+    return call(NON_NEGATIVE, BIGINT, value);
   }
 }

@@ -1,6 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
-import io.arrowraft.sql.error.Warnings;
+import io.arrowraft.function.Severity;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.internal.SQLConf;
 
 /**
@@ -23,10 +25,9 @@ public final class EvaluationModes {
    */
   public static void set(boolean strict, boolean reportsDivision, boolean signedSubtraction) {
     SQLConf settings = SQLConf.get();
-    int severity = strict ? Warnings.FAIL : Warnings.WARN;
-    settings.setConfString(INVALID_VALUE, Integer.toString(severity));
-    settings.setConfString(
-        DIVISION_BY_ZERO, Integer.toString(reportsDivision ? severity : Warnings.IGNORE));
+    Severity severity = strict ? Severity.FAIL : Severity.WARN;
+    settings.setConfString(INVALID_VALUE, severity.name());
+    settings.setConfString(DIVISION_BY_ZERO, (reportsDivision ? severity : Severity.IGNORE).name());
     settings.setConfString(SIGNED_SUBTRACTION, Boolean.toString(signedSubtraction));
   }
 
@@ -34,13 +35,18 @@ public final class EvaluationModes {
     return SQLConf.get().sessionLocalTimeZone();
   }
 
-  /** Returns the severity in {@link Warnings} of {@code 'x' + 1}. By default, it fails. */
-  static int invalidValueSeverity() {
+  /** Returns the session's time zone as the argument of a library function. */
+  static Expression zoneArgument() {
+    return CatalystNodes.literal(DateTimeUtils.getZoneId(sessionZone()).getId());
+  }
+
+  /** Returns the severity of {@code 'x' + 1}. By default, it fails. */
+  static Severity invalidValueSeverity() {
     return severity(INVALID_VALUE);
   }
 
-  /** Returns the severity in {@link Warnings} of {@code 1 / 0}. By default, it fails. */
-  static int divisionByZeroSeverity() {
+  /** Returns the severity of {@code 1 / 0}. By default, it fails. */
+  static Severity divisionByZeroSeverity() {
     return severity(DIVISION_BY_ZERO);
   }
 
@@ -49,7 +55,7 @@ public final class EvaluationModes {
     return Boolean.parseBoolean(SQLConf.get().getConfString(SIGNED_SUBTRACTION, "false"));
   }
 
-  private static int severity(String setting) {
-    return Integer.parseInt(SQLConf.get().getConfString(setting, Integer.toString(Warnings.FAIL)));
+  private static Severity severity(String setting) {
+    return Severity.valueOf(SQLConf.get().getConfString(setting, Severity.FAIL.name()));
   }
 }

@@ -8,7 +8,6 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isBinary;
 
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
-import io.arrowraft.sql.expression.runtime.MySqlEncodings;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BinaryOperator;
@@ -121,19 +120,14 @@ final class FunctionTable {
 
   /** Reverses {@link #byteCharacters}. */
   static Expression characterBytes(Expression string) {
-    return CatalystNodes.invoke(
-        MySqlEncodings.class, "characterBytes", OperandTypes.BINARY, string);
+    return CatalystNodes.call("mysql.to_latin1", OperandTypes.BINARY, string);
   }
 
   /** Converts a string to one that has a character for each of its bytes. */
   static Expression byteCharacters(Expression value) {
     return isBinary(value) || OperandTypes.isString(value) || OperandTypes.isJson(value)
         ? MySqlCollations.collate(
-            CatalystNodes.invoke(
-                MySqlEncodings.class,
-                "byteCharacters",
-                OperandTypes.STRING,
-                Conversions.bytes(value)),
+            CatalystNodes.call("mysql.from_latin1", OperandTypes.STRING, Conversions.bytes(value)),
             MySqlCollations.BINARY)
         : value;
   }

@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.Conversions.BIGINT_DIGITS;
@@ -24,12 +24,10 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isSparkInterval;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isTimestamp;
 
+import io.arrowraft.function.Severity;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.expression.runtime.MySqlNumbers;
-import io.arrowraft.sql.expression.runtime.MySqlOperators;
 import io.arrowraft.sql.parser.tree.query.ArithmeticOperator;
 import io.arrowraft.sql.parser.tree.query.UnaryExpression;
 import java.math.RoundingMode;
@@ -127,8 +125,8 @@ final class MySqlArithmetic {
       case BIT_AND -> bitAnd(bits(left), bits(right));
       case BIT_OR -> unsigned(new BitwiseOr(bits(left), bits(right)));
       case BIT_XOR -> unsigned(new BitwiseXor(bits(left), bits(right)));
-      case SHIFT_LEFT -> shift("shiftLeft", left, right);
-      case SHIFT_RIGHT -> shift("shiftRight", left, right);
+      case SHIFT_LEFT -> shift("mysql.shift_left", left, right);
+      case SHIFT_RIGHT -> shift("mysql.shift_right", left, right);
     };
   }
 
@@ -199,16 +197,16 @@ final class MySqlArithmetic {
 
   private static Expression add(Expression left, Expression right) {
     if (isSparkInterval(left) && !isSparkInterval(right)) {
-      return MySqlDateFunctions.shift(right, left, false);
+      return IntervalArithmetic.add(right, left);
     }
     return isSparkInterval(right)
-        ? MySqlDateFunctions.shift(left, right, false)
+        ? IntervalArithmetic.add(left, right)
         : apply(Add::new, DecimalOperators::add, left, right);
   }
 
   private static Expression subtract(Expression left, Expression right) {
     if (isSparkInterval(right)) {
-      return MySqlDateFunctions.shift(left, right, true);
+      return IntervalArithmetic.subtract(left, right);
     }
     boolean unsigned =
         (isUnsigned(left) || isUnsigned(right)) && !EvaluationModes.hasSignedSubtraction();
@@ -255,10 +253,10 @@ final class MySqlArithmetic {
 
   /** Spark's operators fail for a divisor of zero, so it becomes NULL unless that is intended. */
   static Expression divisor(Expression number) {
-    int severity = EvaluationModes.divisionByZeroSeverity();
-    return severity == Warnings.FAIL
+    Severity severity = EvaluationModes.divisionByZeroSeverity();
+    return severity == Severity.FAIL
         ? number
-        : invoke(MySqlOperators.class, "divisor", number.dataType(), number, literal(severity));
+        : call("mysql.divisor", number.dataType(), number, literal(severity));
   }
 
   /** Converts to a number, unless that would be a double, which has fewer digits than a string. */
@@ -286,8 +284,8 @@ final class MySqlArithmetic {
         : unsigned(result);
   }
 
-  private static Expression shift(String method, Expression value, Expression distance) {
-    return unsigned(invoke(MySqlNumbers.class, method, BIGINT, bits(value), bits(distance)));
+  private static Expression shift(String function, Expression value, Expression distance) {
+    return unsigned(call(function, BIGINT, bits(value), bits(distance)));
   }
 
   /** Returns the 64 bits of an operand of a bit operator. */
@@ -313,10 +311,14 @@ final class MySqlArithmetic {
     table.define("mod", MySqlArithmetic::remainder);
     table.define("abs", MySqlArithmetic::abs);
     table.define("sign", value -> cast(new Signum(real(value)), INT));
-    table.convertArguments("sin cos tan degrees radians ln log2 log10", 1, Conversions::real);
+    // The last bit of Spark's trigonometric functions differs between machines.
+    table.define(
+        "sin cos tan", 1, 1, args -> call("mysql." + args.function(), DOUBLE, real(args.get(0))));
+    table.define("cot", angle -> finite(call("mysql.cot", DOUBLE, real(angle))));
+    table.convertArguments("degrees radians ln log2 log10", 1, Conversions::real);
     table.define(
         "sqrt asin acos", 1, 1, args -> nullIfNaN(spark(args.function(), real(args.get(0)))));
-    table.define("exp cot", 1, 1, args -> finite(spark(args.function(), real(args.get(0)))));
+    table.define("exp", value -> finite(spark("exp", real(value))));
     table.define("pow power", (base, exponent) -> finite(new Pow(real(base), real(exponent))));
     table.define(
         "atan atan2",
@@ -330,7 +332,7 @@ final class MySqlArithmetic {
         args ->
             args.size() == 1
                 ? new Log(real(args.get(0)))
-                : invoke(MySqlNumbers.class, "log", DOUBLE, real(args.get(0)), real(args.get(1))));
+                : call("mysql.log", DOUBLE, real(args.get(0)), real(args.get(1))));
     table.define("ceil ceiling", value -> toInteger("ceil", number(value)));
     table.define("floor", value -> toInteger("floor", number(value)));
     table.define("round", 1, 2, args -> round(args.get(0), args.get(1, 0), RoundingMode.HALF_UP));
@@ -340,9 +342,8 @@ final class MySqlArithmetic {
 
   /** A constant seed starts a sequence. Any other seed applies to one row. */
   private static Expression seededRandom(Expression seed) {
-    return invoke(
-        MySqlNumbers.class,
-        "random",
+    return call(
+        "mysql.rand",
         DOUBLE,
         new Coalesce(seq(List.of(bits(seed), literal(0L)))),
         isConstant(seed) ? new MonotonicallyIncreasingID() : literal(0L));
@@ -353,7 +354,7 @@ final class MySqlArithmetic {
   }
 
   static Expression finite(Expression value) {
-    return invoke(MySqlNumbers.class, "finite", DOUBLE, value);
+    return call("mysql.finite", DOUBLE, value);
   }
 
   /** Spark's {@code ceil} and {@code floor} clamp a double to the range of a BIGINT. */
@@ -365,7 +366,7 @@ final class MySqlArithmetic {
           : new Round(number);
     }
     if (!isDecimal(number)) {
-      return invoke(MySqlNumbers.class, function, DOUBLE, number);
+      return call("mysql." + function, DOUBLE, number);
     } else if (WideDecimals.isWide(number)) {
       return WideDecimals.toInteger(
           number, function.equals("ceil") ? RoundingMode.CEILING : RoundingMode.FLOOR);
@@ -397,7 +398,7 @@ final class MySqlArithmetic {
       Expression number, Expression count, int scaleMax, RoundingMode mode) {
     boolean halfUp = mode == RoundingMode.HALF_UP;
     if (isFloating(number)) {
-      return invoke(MySqlNumbers.class, "roundDouble", DOUBLE, number, count, literal(halfUp));
+      return call(halfUp ? "mysql.round" : "mysql.truncate", DOUBLE, number, count);
     } else if (halfUp && count.foldable()) {
       return new Round(number, cast(count, INT));
     }
@@ -405,15 +406,11 @@ final class MySqlArithmetic {
     int scale = Math.min(type.scale(), scaleMax);
     int precision = Math.min(DecimalType.MAX_PRECISION(), type.precision() + 1);
     Expression result =
-        invoke(
-            MySqlNumbers.class,
-            "roundDecimal",
+        call(
+            halfUp ? "spark.round" : "mysql.truncate",
             new DecimalType(precision, scale),
-            cast(number, type),
-            count,
-            literal(halfUp),
-            literal(precision),
-            literal(scale));
+            number,
+            count);
     return isInteger(number) ? cast(result, BIGINT) : result;
   }
 }

@@ -1,7 +1,7 @@
 package io.arrowraft.sql.expression.mysql;
 
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.bytes;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
@@ -20,11 +20,9 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isNested;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isSparkInterval;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MySqlDates;
-import io.arrowraft.sql.expression.runtime.MySqlStrings;
 import io.arrowraft.sql.parser.tree.query.CastType;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -117,7 +115,7 @@ public final class MySqlCasts {
   /** {@code CAST('a' AS BINARY(2))} is {@code 0x6100}. */
   private static Expression toBinary(Expression bytes, OptionalLong length) {
     return length.isPresent()
-        ? invoke(MySqlStrings.class, "resize", BINARY, bytes, literal(length.getAsLong()))
+        ? call("mysql.resize", BINARY, bytes, literal(length.getAsLong()))
         : bytes;
   }
 
@@ -130,9 +128,8 @@ public final class MySqlCasts {
   }
 
   private static Expression roundTime(Expression value, Expression digits) {
-    return invoke(
-        MySqlDates.class,
-        isTime(value) ? "roundTime" : "roundDatetime",
+    return call(
+        isTime(value) ? "mysql.round_time" : "mysql.round_datetime",
         value.dataType(),
         value,
         digits);

@@ -2,10 +2,10 @@ package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.callWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.coerced;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.convert;
 import static io.arrowraft.sql.expression.mysql.Conversions.datetime;
@@ -36,10 +36,6 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isUntyped;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
-import io.arrowraft.sql.expression.runtime.ComparedTimes;
-import io.arrowraft.sql.expression.runtime.MySqlConversions;
-import io.arrowraft.sql.expression.runtime.MySqlDates;
-import io.arrowraft.sql.expression.runtime.MySqlJson;
 import io.arrowraft.sql.parser.tree.query.ComparisonOperator;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,12 +171,10 @@ final class MySqlComparisons {
         || !isConstant(value)) {
       return value;
     }
-    Expression year =
-        invoke(MySqlDates.class, "fullYear", INT, cast(Conversions.integer(value), INT));
+    Expression year = call("mysql.full_year", INT, cast(Conversions.integer(value), INT));
     Expression isShort = between(number(value), literal(1), literal(99));
     if (isString(value)) {
-      isShort =
-          new Or(isShort, invoke(ComparedTimes.class, "isShortZero", OperandTypes.BOOLEAN, value));
+      isShort = new Or(isShort, call("mysql.is_short_zero", OperandTypes.BOOLEAN, value));
     }
     return MySqlConditionals.ifElse(isShort, year, value);
   }
@@ -258,8 +252,7 @@ final class MySqlComparisons {
       Expression floor = cast(exact, DATE);
       return switch (operator) {
         case LESS_OR_EQUAL, GREATER -> operator.of(column, floor);
-        case LESS, GREATER_OR_EQUAL ->
-            operator.of(column, invoke(MySqlDates.class, "ceilingDate", DATE, exact));
+        case LESS, GREATER_OR_EQUAL -> operator.of(column, call("mysql.ceiling_date", DATE, exact));
         default -> equalIf(new EqualTo(exact, datetime(floor)), column, floor);
       };
     }
@@ -267,9 +260,7 @@ final class MySqlComparisons {
     if (converted != null && isString(constant) && mayHoldLimit(operator, column)) {
       // The column's key range includes the bound, which the second conjunct can exclude. That
       // conjunct is constant true for an equality with an integer.
-      Expression rest =
-          invoke(
-              MySqlConversions.class, "comparedRest", INT, constant, literal(operator.rounding()));
+      Expression rest = call("mysql.compared_rest", INT, constant, literal(operator.rounding()));
       return new And(
           operator.weak().of(column, converted),
           new Or(operator.of(literal(0), rest), new Not(new EqualTo(column, converted))));
@@ -306,25 +297,15 @@ final class MySqlComparisons {
     } else if (isTimestamp(column)) {
       return comparedDatetime(constant, column.dataType());
     } else if (isInteger(column) && isString(constant) && !isConstant(column)) {
-      return invokeWithSeverity(
-          MySqlConversions.class,
-          "comparedInteger",
-          BIGINT,
-          constant,
-          literal(operator.rounding()));
+      return callWithSeverity(
+          "mysql.compared_integer", BIGINT, constant, literal(operator.rounding()));
     } else if (column.dataType() instanceof DecimalType type
         && isString(constant)
         && !isConstant(column)) {
       DecimalType wider =
           new DecimalType(Math.min(Decimals.PRECISION_MAX, type.precision() + 1), type.scale());
-      return invokeWithSeverity(
-          MySqlConversions.class,
-          "comparedDecimal",
-          wider,
-          constant,
-          literal(operator.rounding()),
-          literal(wider.precision()),
-          literal(wider.scale()));
+      return callWithSeverity(
+          "mysql.compared_decimal", wider, constant, literal(operator.rounding()));
     } else if (isNumber(column) && (isNumber(constant) || isBoolean(constant))) {
       return isNumber(constant) ? constant : number(constant);
     } else if (isString(column) && isBinary(constant) && !isConstant(column)) {
@@ -365,7 +346,7 @@ final class MySqlComparisons {
   }
 
   private static Expression compareJson(Operator operator, Expression left, Expression right) {
-    Expression order = invoke(MySqlJson.class, "compare", INT, left, right);
+    Expression order = call("mysql.json_compare", INT, left, right);
     return operator == Operator.NULL_SAFE_EQUAL
         ? new Or(new And(new IsNull(left), new IsNull(right)), operator.of(order, literal(0)))
         : operator.of(order, literal(0));
@@ -434,7 +415,7 @@ final class MySqlComparisons {
       return TemporalComparisons.comparedTime(Operator.EQUAL, value, candidate);
     }
     return isDate(value) && isString(candidate) && !isConstant(value)
-        ? invoke(MySqlDates.class, "exactDate", DATE, comparedDatetime(candidate, DATETIME))
+        ? call("mysql.exact_date", DATE, comparedDatetime(candidate, DATETIME))
         : convertConstant(Operator.EQUAL, value, candidate);
   }
 

@@ -110,7 +110,7 @@ final class MySqlConditionals {
           call.all(),
           values ->
               values.stream()
-                  .reduce((left, right) -> WideDecimals.call(call.function(), left, right))
+                  .reduce((left, right) -> WideDecimals.compute(call.function(), left, right))
                   .orElseThrow());
     }
     List<Expression> typed = call.all().stream().filter(value -> !isUntyped(value)).toList();

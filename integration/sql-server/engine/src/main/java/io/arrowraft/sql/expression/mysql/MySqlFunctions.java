@@ -3,10 +3,9 @@ package io.arrowraft.sql.expression.mysql;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.MySqlJson;
 import io.arrowraft.sql.parser.text.Dialect;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
@@ -138,7 +137,7 @@ public final class MySqlFunctions {
   /** Returns the value by which another is sorted, such as the number of an ENUM or a SET. */
   public static Expression sortKey(Expression value) {
     return OperandTypes.isJson(value)
-        ? CatalystNodes.invoke(MySqlJson.class, "sortKey", OperandTypes.BINARY, value)
+        ? CatalystNodes.call("mysql.json_sort_key", OperandTypes.BINARY, value)
         : DeclaredColumns.numbered(value);
   }
 
@@ -185,7 +184,7 @@ public final class MySqlFunctions {
   /** Returns a value that Catalyst can group by, and that is equal exactly if the given one is. */
   public static Expression groupingKey(Expression value) {
     if (OperandTypes.isJson(value)) {
-      return CatalystNodes.invoke(MySqlJson.class, "groupingKey", OperandTypes.STRING, value);
+      return CatalystNodes.call("mysql.json_grouping_key", OperandTypes.STRING, value);
     } else if (!OrderUtils.isOrderable(value.dataType())) {
       throw SqlError.UNSUPPORTED.exception(
           "Rows cannot be grouped by a value of type %s.", value.dataType().sql());

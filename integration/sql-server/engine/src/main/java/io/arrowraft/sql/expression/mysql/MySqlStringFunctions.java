@@ -1,9 +1,9 @@
 package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.callWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.bytes;
 import static io.arrowraft.sql.expression.mysql.Conversions.integer;
@@ -26,35 +26,26 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isNested;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isString;
 
-import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.mysql.FunctionTable.CallArguments;
-import io.arrowraft.sql.expression.runtime.MySqlEncodings;
-import io.arrowraft.sql.expression.runtime.MySqlMatches;
-import io.arrowraft.sql.expression.runtime.MySqlNumbers;
-import io.arrowraft.sql.expression.runtime.MySqlStrings;
 import io.arrowraft.sql.parser.tree.query.TrimExpression;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Coalesce;
 import org.apache.spark.sql.catalyst.expressions.Concat;
 import org.apache.spark.sql.catalyst.expressions.ConcatWs;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.GetArrayItem;
 import org.apache.spark.sql.catalyst.expressions.Hex;
 import org.apache.spark.sql.catalyst.expressions.If;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.OctetLength;
-import org.apache.spark.sql.catalyst.expressions.RLike;
-import org.apache.spark.sql.catalyst.expressions.RegExpReplace;
 import org.apache.spark.sql.catalyst.expressions.Reverse;
 import org.apache.spark.sql.catalyst.expressions.Round;
 import org.apache.spark.sql.catalyst.expressions.Sha2;
 import org.apache.spark.sql.catalyst.expressions.Substring;
-import org.apache.spark.sql.catalyst.expressions.Subtract;
-import org.apache.spark.sql.types.DataType;
 
 /** String functions, pattern matching, and {@code GROUP_CONCAT}. */
 final class MySqlStringFunctions {
@@ -69,10 +60,11 @@ final class MySqlStringFunctions {
     table.define("length octet_length", value -> new OctetLength(textOrBytes(value)));
     table.convertArguments("char_length character_length bit_length", 1, Conversions::textOrBytes);
     table.define(
-        "upper ucase", value -> isBinary(value) ? value : CollationCalls.inCase(text(value), true));
+        "upper ucase",
+        value -> isBinary(value) ? value : call("mysql.upper", STRING, cast(text(value), STRING)));
     table.define(
         "lower lcase",
-        value -> isBinary(value) ? value : CollationCalls.inCase(text(value), false));
+        value -> isBinary(value) ? value : call("mysql.lower", STRING, cast(text(value), STRING)));
     table.defineOnStrings(
         "ltrim rtrim trim", 1, 1, 0, args -> spark(args.function(), args.string(0)));
     table.defineOnStrings(
@@ -92,27 +84,24 @@ final class MySqlStringFunctions {
         2,
         2,
         args ->
-            args.all().stream().anyMatch(OperandTypes::isBinary)
-                ? call("compare", INT, bytes(args.get(0)), bytes(args.get(1)))
-                : call("compareText", INT, text(args.get(0)), text(args.get(1))));
-    table.define("soundex", 1, 1, args -> call("soundex", STRING, args.characters(0)));
+            call(
+                "mysql.strcmp",
+                INT,
+                args.from(
+                    0,
+                    args.all().stream().anyMatch(OperandTypes::isBinary)
+                        ? Conversions::bytes
+                        : Conversions::text)));
+    table.define("soundex", 1, 1, args -> call("mysql.soundex", STRING, args.characters(0)));
     table.define(
         "charset", value -> literal(isString(value) || isJson(value) ? "utf8mb4" : "binary"));
     table.define(
         "collation",
         value ->
             isString(value)
-                ? invoke(
-                    MySqlStrings.class,
-                    "collationOf",
-                    STRING,
-                    new Coalesce(seq(List.of(value, literal("")))))
+                ? call("mysql.collation", STRING, value)
                 : literal(isJson(value) ? "utf8mb4_bin" : "binary"));
     table.reject("st_asbinary st_geomfromwkb st_srid");
-  }
-
-  private static Expression call(String method, DataType type, Expression... arguments) {
-    return invoke(MySqlStrings.class, method, type, arguments);
   }
 
   private static void defineConcatenation(FunctionTable table) {
@@ -134,19 +123,18 @@ final class MySqlStringFunctions {
         0,
         args ->
             call(
-                "pad",
+                "mysql." + args.function(),
                 STRING,
                 args.string(0),
                 integer(args.get(1)),
-                args.string(2),
-                literal(args.function().equals("lpad"))));
+                args.string(2)));
     table.define(
         "export_set",
         3,
         5,
         args ->
             call(
-                "exportSet",
+                "mysql.export_set",
                 STRING,
                 MySqlArithmetic.bits(args.get(0)),
                 text(args.get(1)),
@@ -159,10 +147,9 @@ final class MySqlStringFunctions {
         ANY,
         args ->
             call(
-                "makeSet",
+                "mysql.make_set",
                 STRING,
-                MySqlArithmetic.bits(args.get(0)),
-                spark("array", args.from(1, Conversions::text))));
+                prepend(MySqlArithmetic.bits(args.get(0)), args.from(1, Conversions::text))));
   }
 
   /**
@@ -174,9 +161,7 @@ final class MySqlStringFunctions {
       return FunctionTable.characterBytes(
           trim(side, FunctionTable.byteCharacters(removed), FunctionTable.byteCharacters(value)));
     }
-    Expression leading = literal(side != TrimExpression.Side.TRAILING);
-    Expression trailing = literal(side != TrimExpression.Side.LEADING);
-    return call("trim", STRING, text(value), text(removed), leading, trailing);
+    return call("mysql.trim", STRING, text(value), text(removed), literal(side.name()));
   }
 
   static Expression concat(List<Expression> parts) {
@@ -191,10 +176,14 @@ final class MySqlStringFunctions {
 
   private static Expression elt(CallArguments call) {
     boolean binary = call.all().stream().skip(1).anyMatch(OperandTypes::isBinary);
-    Expression values =
-        spark("array", call.from(1, binary ? Conversions::bytes : Conversions::text));
-    Expression index = new Subtract(call("toInt", INT, integer(call.get(0))), literal(1));
-    return new GetArrayItem(values, index, false);
+    List<Expression> choices =
+        call.from(1, choice -> binary ? FunctionTable.byteCharacters(bytes(choice)) : text(choice));
+    Expression chosen = call("mysql.elt", STRING, prepend(integer(call.get(0)), choices));
+    return binary ? FunctionTable.characterBytes(chosen) : chosen;
+  }
+
+  private static List<Expression> prepend(Expression first, List<Expression> rest) {
+    return Stream.concat(Stream.of(first), rest.stream()).toList();
   }
 
   private static void definePositions(FunctionTable table) {
@@ -202,23 +191,31 @@ final class MySqlStringFunctions {
     table.define(
         "left",
         (string, length) -> new Substring(textOrBytes(string), literal(1), position(length)));
-    table.defineOnStrings(
-        "right", 2, 2, 0, args -> spark("right", args.string(0), position(args.get(1))));
+    table.defineOnStrings("right", 2, 2, 0, args -> right(args.string(0), position(args.get(1))));
     table.defineOnStrings(
         "substring_index",
         3,
         3,
         0,
         args ->
-            call("substringIndex", STRING, args.string(0), args.string(1), integer(args.get(2))));
+            call(
+                "mysql.substring_index",
+                STRING,
+                args.string(0),
+                args.string(1),
+                integer(args.get(2))));
     table.defineOnStrings(
         "locate position",
         2,
         3,
         1,
-        args -> call("locate", INT, args.string(0), args.string(1), integer(args.get(2, 1))));
+        args -> call("mysql.locate", INT, args.string(0), args.string(1), integer(args.get(2, 1))));
     table.defineOnStrings(
-        "instr", 2, 2, 0, args -> call("locate", INT, args.string(1), args.string(0), literal(1L)));
+        "instr",
+        2,
+        2,
+        0,
+        args -> call("mysql.locate", INT, args.string(1), args.string(0), literal(1L)));
     table.define("find_in_set", (sought, set) -> findInSet(operand(sought, false), set));
     table.defineOnStrings(
         "insert",
@@ -227,7 +224,7 @@ final class MySqlStringFunctions {
         0,
         args ->
             call(
-                "insert",
+                "mysql.insert",
                 STRING,
                 args.string(0),
                 integer(args.get(1)),
@@ -235,10 +232,17 @@ final class MySqlStringFunctions {
                 args.string(3)));
   }
 
+  /** Spark's function negates the length, which the stores accept only for a constant. */
+  private static Expression right(Expression string, Expression length) {
+    return length.foldable()
+        ? spark("right", string, length)
+        : call("mysql.right", STRING, string, length);
+  }
+
   /** For a constant and a SET column, MySQL returns the position in the type. */
   private static Expression findInSet(Expression sought, Expression set) {
     Expression list = operand(set, false);
-    Expression found = call("findInSet", INT, sought, list);
+    Expression found = call("mysql.find_in_set", INT, sought, list);
     DeclaredType type = DeclaredType.of(set).filter(each -> each.name().equals("set")).orElse(null);
     if (type == null || !OperandTypes.isConstant(sought)) {
       return found;
@@ -250,11 +254,13 @@ final class MySqlStringFunctions {
                 literal(String.join(",", type.members())),
                 new Substring(list, literal(1), literal(0))));
     return new If(
-        new EqualTo(found, literal(0)), literal(0), call("findInSet", INT, sought, members));
+        new EqualTo(found, literal(0)),
+        literal(0),
+        call("mysql.find_in_set", INT, sought, members));
   }
 
   private static Expression position(Expression value) {
-    return value.dataType().equals(INT) ? value : call("toInt", INT, integer(value));
+    return value.dataType().equals(INT) ? value : call("mysql.to_position", INT, integer(value));
   }
 
   /** MySQL returns an empty string for position 0, and for a position before the start. */
@@ -265,22 +271,19 @@ final class MySqlStringFunctions {
     if (start.foldable() && start.eval(null) instanceof Integer known && known > 0) {
       return new Substring(string, start, length);
     }
-    return call("substring", isBinary(string) ? BINARY : STRING, string, start, length);
+    return call("mysql.substring", isBinary(string) ? BINARY : STRING, string, start, length);
   }
 
   private static void defineEncodings(FunctionTable table) {
-    table.define("ascii", value -> call("firstByte", INT, bytes(value)));
+    table.define("ascii", value -> call("mysql.ascii", INT, textOrBytes(value)));
     table.define(
         "ord",
         value ->
             isBinary(value)
-                ? call("firstByte", INT, value)
-                : call("firstCharacter", BIGINT, text(value)));
+                ? call("mysql.ascii", INT, value)
+                : call("mysql.ord", BIGINT, text(value)));
     table.define(
-        "char",
-        1,
-        ANY,
-        args -> call("fromCodes", BINARY, spark("array", args.from(0, Conversions::integer))));
+        "char", 1, ANY, args -> call("mysql.char", BINARY, args.from(0, Conversions::integer)));
     table.define(
         "hex",
         value -> new Hex(isNumber(value) || isBoolean(value) ? bitsOf(value) : bytes(value)));
@@ -288,57 +291,47 @@ final class MySqlStringFunctions {
         "aes_encrypt aes_decrypt",
         2,
         2,
-        args ->
-            invoke(
-                MySqlEncodings.class,
-                "aes",
-                BINARY,
-                bytes(args.get(0)),
-                bytes(args.get(1)),
-                literal(args.function().equals("aes_encrypt"))));
+        args -> call("mysql." + args.function(), BINARY, args.from(0, Conversions::bytes)));
     table.define("unhex", value -> spark("unhex", text(value)));
     table.define("bin", value -> radix(value, literal(10), literal(2)));
     table.define("oct", value -> radix(value, literal(10), literal(8)));
     table.define("conv", (value, fromBase, toBase) -> radix(value, fromBase, toBase));
-    table.define("to_base64", value -> call("toBase64", STRING, bytes(value)));
-    table.define("from_base64", value -> call("fromBase64", BINARY, text(value)));
+    table.define("to_base64", value -> call("mysql.to_base64", STRING, bytes(value)));
+    table.define("from_base64", value -> call("mysql.from_base64", BINARY, text(value)));
     table.convertArguments("md5 sha sha1 crc32", 1, Conversions::bytes);
     table.define("sha2", (value, bits) -> new Sha2(bytes(value), position(bits)));
     table.define(
         "quote",
-        value -> new Coalesce(seq(List.of(call("quote", STRING, text(value)), literal("NULL")))));
+        value ->
+            new Coalesce(seq(List.of(call("mysql.quote", STRING, text(value)), literal("NULL")))));
     table.define("format", 2, 2, MySqlStringFunctions::format);
   }
 
   private static void defineAddresses(FunctionTable table) {
-    Class<?> owner = MySqlEncodings.class;
-    table.define(
-        "inet_aton", value -> invokeWithSeverity(owner, "ipv4Number", BIGINT, text(value)));
-    table.define(
-        "inet_ntoa", value -> invokeWithSeverity(owner, "ipv4Text", STRING, integer(value)));
-    table.define(
-        "inet6_aton", value -> invokeWithSeverity(owner, "addressBytes", BINARY, text(value)));
-    table.define(
-        "inet6_ntoa", value -> invokeWithSeverity(owner, "addressText", STRING, bytes(value)));
-    table.define("is_ipv4", value -> invoke(owner, "isIpv4", BOOLEAN, text(value)));
-    table.define("is_ipv6", value -> invoke(owner, "isIpv6", BOOLEAN, text(value)));
+
+    table.define("inet_aton", value -> callWithSeverity("mysql.inet_aton", BIGINT, text(value)));
+    table.define("inet_ntoa", value -> callWithSeverity("mysql.inet_ntoa", STRING, integer(value)));
+    table.define("inet6_aton", value -> callWithSeverity("mysql.inet6_aton", BINARY, text(value)));
+    table.define("inet6_ntoa", value -> callWithSeverity("mysql.inet6_ntoa", STRING, bytes(value)));
+    table.define("is_ipv4", value -> call("mysql.is_ipv4", BOOLEAN, text(value)));
+    table.define("is_ipv6", value -> call("mysql.is_ipv6", BOOLEAN, text(value)));
     table.define(
         "gtid_subtract",
-        (set, removed) -> invoke(owner, "gtidSubtract", STRING, text(set), text(removed)));
+        (set, removed) -> call("mysql.gtid_subtract", STRING, text(set), text(removed)));
     table.define(
         "gtid_subset",
-        (subset, set) -> invoke(owner, "gtidSubset", BOOLEAN, text(subset), text(set)));
-    table.define("is_uuid", value -> invoke(owner, "isUuid", BOOLEAN, text(value)));
+        (subset, set) -> call("mysql.gtid_subset", BOOLEAN, text(subset), text(set)));
+    table.define("is_uuid", value -> call("mysql.is_uuid", BOOLEAN, text(value)));
     table.define(
         "uuid_to_bin",
         1,
         2,
-        args -> invoke(owner, "uuidBytes", BINARY, text(args.get(0)), truth(args.get(1, 0))));
+        args -> call("mysql.uuid_to_bin", BINARY, text(args.get(0)), truth(args.get(1, 0))));
     table.define(
         "bin_to_uuid",
         1,
         2,
-        args -> invoke(owner, "uuidText", STRING, bytes(args.get(0)), truth(args.get(1, 0))));
+        args -> call("mysql.bin_to_uuid", STRING, bytes(args.get(0)), truth(args.get(1, 0))));
   }
 
   private static Expression bitsOf(Expression number) {
@@ -347,85 +340,71 @@ final class MySqlStringFunctions {
 
   private static Expression radix(Expression value, Expression from, Expression to) {
     Expression digits = isBinary(value) ? text(number(value)) : text(value);
-    return invoke(MySqlNumbers.class, "convertRadix", STRING, digits, integer(from), integer(to));
+    return call("mysql.conv", STRING, digits, integer(from), integer(to));
   }
 
   private static Expression format(CallArguments call) {
     Expression number = number(call.get(0));
     Expression digits = integer(call.get(1));
     return isFloating(number)
-        ? invoke(MySqlNumbers.class, "formatDouble", STRING, number, digits)
-        : invoke(
-            MySqlNumbers.class,
-            "formatDecimal",
-            STRING,
-            WideDecimals.unroundedText(number),
-            digits);
+        ? call("mysql.format", STRING, number, digits)
+        : call("mysql.format", STRING, WideDecimals.unroundedText(number), digits);
   }
 
+  /** The flags are the last argument of each call, where the collation rule extends them. */
   private static void definePatterns(FunctionTable table) {
-
     table.define(
         "regexp_like",
         2,
         3,
-        args -> new RLike(operand(args.get(0), false), regex(args.get(1), args.get(2, ""))));
+        args ->
+            call(
+                "mysql.regexp_like",
+                BOOLEAN,
+                operand(args.get(0), false),
+                args.string(1),
+                text(args.get(2, ""))));
     table.define(
         "regexp_replace",
         3,
         6,
         args ->
-            args.size() == 3
-                ? new RegExpReplace(
-                    args.characters(0), regex(args.get(1), literal("")), args.characters(2))
-                : invoke(
-                    MySqlMatches.class,
-                    "replace",
-                    STRING,
-                    marked(args, unmarked(args.characters(2)), 3, 5),
-                    integer(args.get(4, 0))));
+            call(
+                "mysql.regexp_replace",
+                STRING,
+                args.characters(0),
+                args.string(1),
+                args.characters(2),
+                integer(args.get(3, 1)),
+                integer(args.get(4, 0)),
+                text(args.get(5, ""))));
     table.define(
         "regexp_instr",
         2,
         6,
         args ->
-            invoke(
-                MySqlMatches.class,
-                "position",
+            call(
+                "mysql.regexp_instr",
                 INT,
-                marked(args, literal(""), 2, 5),
+                args.characters(0),
+                args.string(1),
+                integer(args.get(2, 1)),
                 integer(args.get(3, 1)),
-                truth(args.get(4, 0))));
+                truth(args.get(4, 0)),
+                text(args.get(5, ""))));
     table.define(
         "regexp_substr",
         2,
         5,
         args ->
-            invoke(
-                MySqlMatches.class,
-                "substring",
+            call(
+                "mysql.regexp_substr",
                 STRING,
-                marked(args, literal(""), 2, 4),
-                integer(args.get(3, 1))));
-  }
-
-  /** Marks all matches for {@link MySqlMatches}, given the positions of two optional arguments. */
-  private static Expression marked(
-      CallArguments call, Expression replacement, int start, int flags) {
-    String mark = MySqlMatches.MARK;
-    return new RegExpReplace(
-        unmarked(call.characters(0)),
-        regex(call.get(1), call.get(flags, "")),
-        concat(List.of(literal(mark + "$0" + mark), replacement, literal(mark))),
-        position(call.get(start, 1)));
-  }
-
-  private static Expression unmarked(Expression text) {
-    return invoke(MySqlMatches.class, "unmarked", STRING, text);
-  }
-
-  private static Expression regex(Expression pattern, Expression flags) {
-    return call("javaRegex", STRING, text(pattern), text(flags));
+                args.characters(0),
+                args.string(1),
+                integer(args.get(2, 1)),
+                integer(args.get(3, 1)),
+                text(args.get(4, ""))));
   }
 
   static Expression like(

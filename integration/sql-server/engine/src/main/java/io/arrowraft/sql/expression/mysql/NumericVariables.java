@@ -1,6 +1,6 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BIGINT;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BINARY;
@@ -10,15 +10,13 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isBoolean;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isInteger;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
 
-import io.arrowraft.sql.error.Warnings;
-import io.arrowraft.sql.expression.runtime.MySqlConversions;
-import io.arrowraft.sql.expression.runtime.VariableValues;
-import io.arrowraft.sql.expression.runtime.WideNumbers;
+import io.arrowraft.function.Severity;
+import io.arrowraft.function.conversion.VariableValues;
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.CaseWhen;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.If;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DecimalType;
 
@@ -39,11 +37,10 @@ public final class NumericVariables {
   public static Expression read(String name, DataType type, Expression text) {
     if (type instanceof DecimalType) {
       return WideDecimals.ofUnknownScale(
-          invoke(VariableValues.class, "asDecimal", BINARY, text, literal(name)));
+          call("mysql.variable_decimal", BINARY, text, literal(name)));
     }
-    return invoke(
-        VariableValues.class,
-        type.equals(BIGINT) ? "asInteger" : "asDouble",
+    return call(
+        type.equals(BIGINT) ? "mysql.variable_integer" : "mysql.variable_double",
         type,
         text,
         literal(name));
@@ -51,14 +48,14 @@ public final class NumericVariables {
 
   /** Returns whether a value is a result of {@link #read}. */
   public static boolean isRead(Expression value) {
-    return call(value) != null;
+    return readOf(value) != null;
   }
 
-  private static StaticInvoke call(Expression value) {
+  private static LibraryCall readOf(Expression value) {
     Expression inner = WideDecimals.isWide(value) ? WideDecimals.digits(value) : value;
     return isNumber(value)
-            && inner instanceof StaticInvoke call
-            && call.staticObject() == VariableValues.class
+            && inner instanceof LibraryCall call
+            && call.name().startsWith("mysql.variable_")
         ? call
         : null;
   }
@@ -74,32 +71,27 @@ public final class NumericVariables {
   /** Converts a value for which {@link #isReadOrChosen} holds to the digits of a wide decimal. */
   static Expression digits(Expression value) {
     return isRead(value)
-        ? invoke(
-            WideNumbers.class,
-            "ofText",
+        ? call(
+            "mysql.wide_decimal",
             BINARY,
-            call(value).arguments().head(),
-            literal(Warnings.IGNORE))
+            readOf(value).arguments().get(0),
+            literal(Severity.IGNORE))
         : mapBranches(value, WideDecimals::digits);
   }
 
   /** Converts a value for which {@link #isReadOrChosen} holds to a double. */
   static Expression real(Expression value) {
     return isRead(value)
-        ? invoke(
-            MySqlConversions.class,
-            "toDouble",
-            DOUBLE,
-            call(value).arguments().head(),
-            literal(Warnings.IGNORE))
+        ? call(
+            "mysql.to_double", DOUBLE, readOf(value).arguments().get(0), literal(Severity.IGNORE))
         : mapBranches(value, Conversions::real);
   }
 
   /** Converts a value for which {@link #isRead} holds to a string. */
   static Expression text(Expression value) {
-    Expression text = call(value).arguments().head();
+    Expression text = readOf(value).arguments().get(0);
     return isInteger(value)
-        ? invoke(VariableValues.class, "integerText", STRING, text, call(value).arguments().last())
+        ? call("mysql.variable_text", STRING, text, readOf(value).arguments().get(1))
         : text;
   }
 

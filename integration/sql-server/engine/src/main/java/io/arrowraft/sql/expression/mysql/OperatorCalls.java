@@ -3,7 +3,6 @@ package io.arrowraft.sql.expression.mysql;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.runtime.MySqlStrings;
 import io.arrowraft.sql.expression.value.ConstantOrigin;
 import io.arrowraft.sql.expression.value.SqlValue;
 import io.arrowraft.sql.parser.text.LiteralValue;
@@ -108,9 +107,7 @@ public final class OperatorCalls {
   /** Decodes the bytes of {@code CHAR(... USING utf16)}. */
   public static Expression fromUtf16(Expression bytes) {
     return complete(
-        "CHAR",
-        CatalystNodes.invoke(MySqlStrings.class, "fromUtf16", OperandTypes.STRING, bytes),
-        bytes);
+        "CHAR", CatalystNodes.call("mysql.from_utf16", OperandTypes.STRING, bytes), bytes);
   }
 
   public static Expression collate(Expression value, String collation) {
@@ -120,7 +117,7 @@ public final class OperatorCalls {
 
   public static Expression interval(Expression amount, IntervalUnit unit) {
     return FractionDigits.record(
-        complete("INTERVAL", MySqlDateFunctions.interval(amount, unit), amount),
+        complete("INTERVAL", IntervalArithmetic.interval(amount, unit), amount),
         () -> FractionDigits.ofInterval(amount, unit));
   }
 
@@ -129,8 +126,8 @@ public final class OperatorCalls {
   }
 
   public static Expression timestampAdd(IntervalUnit unit, Expression amount, Expression start) {
-    Expression interval = MySqlDateFunctions.interval(Conversions.integer(amount), unit);
-    Expression end = MySqlDateFunctions.shift(start, interval, /* subtract= */ false);
+    Expression interval = IntervalArithmetic.interval(Conversions.integer(amount), unit);
+    Expression end = IntervalArithmetic.add(start, interval);
     return FractionDigits.record(
         complete("TIMESTAMPADD", end, amount, start),
         () ->

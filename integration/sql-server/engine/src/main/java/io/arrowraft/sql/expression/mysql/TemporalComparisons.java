@@ -1,9 +1,11 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.callWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.number;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
+import static io.arrowraft.sql.expression.mysql.EvaluationModes.zoneArgument;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.BOOLEAN;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.DATETIME;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.TIME;
@@ -13,7 +15,6 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
-import io.arrowraft.sql.expression.runtime.ComparedTimes;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Or;
@@ -48,17 +49,14 @@ final class TemporalComparisons {
         isString(constant)
             ? operator.of(text(time), constant)
             : operator.of(number(time), number(constant));
-    return new And(
-        asTimes,
-        new Or(invoke(ComparedTimes.class, "isTime", BOOLEAN, text(constant)), unconverted));
+    return new And(asTimes, new Or(call("mysql.is_time", BOOLEAN, text(constant)), unconverted));
   }
 
   /** An invalid constant becomes a value that no time equals, or a bound that all times satisfy. */
   static Expression comparedTime(Operator operator, Expression time, Expression constant) {
     boolean isLowerBound = operator.weak() == Operator.GREATER_OR_EQUAL;
-    return CatalystNodes.invokeWithSeverity(
-        ComparedTimes.class,
-        "timeOr",
+    return callWithSeverity(
+        "mysql.compared_time",
         TIME,
         text(constant),
         comparedDigits(time),
@@ -71,9 +69,8 @@ final class TemporalComparisons {
             && isString(bound)
             && isConstant(bound)
             && !TimeStringComparisons.comparesAsStrings(value, bound)
-        ? invoke(
-            ComparedTimes.class,
-            "timeBound",
+        ? call(
+            "mysql.time_bound",
             TIME,
             TimeStringComparisons.operand(bound, value),
             comparedDigits(value))
@@ -114,13 +111,7 @@ final class TemporalComparisons {
     }
     return isConstant(operand)
         ? constantDatetime(operand, DATETIME)
-        : CatalystNodes.invokeWithSeverity(
-            ComparedTimes.class,
-            "datetimeOrZero",
-            DATETIME,
-            text(operand),
-            literal(EvaluationModes.sessionZone()),
-            literal(false));
+        : callWithSeverity("mysql.datetime_or_zero", DATETIME, text(operand), zoneArgument());
   }
 
   /**
@@ -128,6 +119,8 @@ final class TemporalComparisons {
    */
   static Expression constantDatetime(Expression constant, DataType type) {
     return Conversions.parsedDatetime(
-        isString(constant) ? "comparedDatetimeString" : "comparedDatetime", constant, type);
+        isString(constant) ? "mysql.compared_date_string" : "mysql.compared_date_number",
+        constant,
+        type);
   }
 }

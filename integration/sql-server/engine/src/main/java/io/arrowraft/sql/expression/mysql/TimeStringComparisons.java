@@ -2,7 +2,7 @@ package io.arrowraft.sql.expression.mysql;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Conversions.text;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isConstant;
@@ -11,14 +11,12 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.isTime;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.mysql.MySqlComparisons.Operator;
-import io.arrowraft.sql.expression.runtime.ComparedTimes;
 import io.arrowraft.sql.expression.value.ConstantOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.CreateArray;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
@@ -81,7 +79,7 @@ public final class TimeStringComparisons {
     }
     return switch (mode(other, value)) {
       case TIMES -> value;
-      case STRINGS -> invoke(ComparedTimes.class, "requireClockForm", value.dataType(), value);
+      case STRINGS -> call("mysql.require_clock_form", value.dataType(), value);
       case PLAN_DEPENDENT -> inShownForm(value, other);
     };
   }
@@ -118,12 +116,7 @@ public final class TimeStringComparisons {
         strings.stream()
             .map(each -> TemporalComparisons.comparedTime(Operator.EQUAL, time, each))
             .toList();
-    Expression check =
-        invoke(
-            ComparedTimes.class,
-            "requireAllOrNoTimes",
-            OperandTypes.BOOLEAN,
-            new CreateArray(seq(strings), false));
+    Expression check = call("mysql.require_all_or_no_times", OperandTypes.BOOLEAN, strings);
     return new And(check, new In(time, seq(times)));
   }
 
@@ -168,9 +161,8 @@ public final class TimeStringComparisons {
   }
 
   private static Expression inShownForm(Expression string, Expression time) {
-    return invoke(
-        ComparedTimes.class,
-        "requireShownForm",
+    return call(
+        "mysql.require_shown_form",
         string.dataType(),
         string,
         literal(FractionDigits.of(time).orElse(0)));

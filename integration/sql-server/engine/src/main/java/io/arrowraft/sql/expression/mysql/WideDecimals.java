@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.mysql;
 
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invoke;
-import static io.arrowraft.sql.expression.mysql.CatalystNodes.invokeWithSeverity;
+import static io.arrowraft.spark.planner.catalyst.LibraryCall.isCall;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.call;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.callWithSeverity;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.Decimals.PRECISION_MAX;
 import static io.arrowraft.sql.expression.mysql.Decimals.scale;
@@ -11,21 +11,19 @@ import static io.arrowraft.sql.expression.mysql.OperandTypes.STRING;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isFloating;
 import static io.arrowraft.sql.expression.mysql.OperandTypes.isNumber;
 
+import io.arrowraft.function.Severity;
+import io.arrowraft.function.number.MySqlDecimals;
+import io.arrowraft.function.number.WideNumbers;
 import io.arrowraft.sql.catalog.type.DeclaredType;
-import io.arrowraft.sql.error.Warnings;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.runtime.WideNumbers;
 import io.arrowraft.sql.result.ResultColumn;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
 import org.apache.spark.sql.types.DecimalType;
-import org.apache.spark.unsafe.types.UTF8String;
 
 /**
  * Decimals that can need more than Catalyst's 38 digits, such as the product of two {@code
@@ -34,14 +32,15 @@ import org.apache.spark.unsafe.types.UTF8String;
  * <p>A wide decimal is the call {@code narrow(digits)}, whose argument is a number of {@link
  * WideNumbers}. Operators, assignments to columns and the final select list remove that call, and
  * use all digits. Any other consumer, such as a union, evaluates the call, which returns MySQL's
- * value or fails. The stores cannot evaluate a wide decimal.
+ * value or fails.
  */
 public final class WideDecimals {
   /** The scale of a type whose values have no known scale. It leaves 20 integer digits. */
   private static final int USUAL_SCALE = 18;
 
-  private static final String NARROW = "narrow";
-  private static final String RESULT = "result";
+  private static final String PREFIX = "mysql.wide_";
+  private static final String NARROW = PREFIX + "narrow";
+  private static final String RESULT = PREFIX + "result";
 
   private WideDecimals() {}
 
@@ -52,16 +51,10 @@ public final class WideDecimals {
    * @param usedScale the fractional digits that typical values need
    */
   static Expression of(Expression digits, int shownScale, int usedScale) {
-    boolean mayRecur = digits.exists(part -> isCall(part, "divide"));
+    boolean mayRecur = digits.exists(part -> isCall(part, PREFIX + "divide"));
     int typeScale =
         Math.min(PRECISION_MAX, mayRecur ? shownScale : Math.min(usedScale, shownScale));
-    return invoke(
-        WideNumbers.class,
-        NARROW,
-        new DecimalType(PRECISION_MAX, typeScale),
-        digits,
-        literal(shownScale),
-        literal(typeScale));
+    return call(NARROW, new DecimalType(PRECISION_MAX, typeScale), digits, literal(shownScale));
   }
 
   /** Creates a wide decimal with the largest scales of some operands. */
@@ -84,19 +77,13 @@ public final class WideDecimals {
 
   /** Reads the text of a literal with more than 38 digits. */
   static Expression ofLiteral(String text) {
-    byte[] digits = WideNumbers.ofText(UTF8String.fromString(text), Warnings.FAIL);
+    byte[] digits = (byte[]) compute("decimal", literal(text), literal(Severity.FAIL)).eval(null);
     BigDecimal value = WideNumbers.decode(digits);
     return of(literal(digits), value.scale(), Math.max(0, value.stripTrailingZeros().scale()));
   }
 
   public static boolean isWide(Expression value) {
     return isCall(ConstantCall.unwrap(value), NARROW);
-  }
-
-  private static boolean isCall(Expression value, String method) {
-    return value instanceof StaticInvoke call
-        && call.staticObject() == WideNumbers.class
-        && call.functionName().equals(method);
   }
 
   private static int constantArgument(Expression call, int position) {
@@ -117,17 +104,14 @@ public final class WideDecimals {
     Expression value = DeclaredColumns.numberedChoice(given);
     Expression number = Conversions.number(value);
     return isFloating(number)
-        ? invokeWithSeverity(
-            WideNumbers.class,
-            "ofText",
-            BINARY,
-            Conversions.numberText(isNumber(value) ? number : value))
-        : call("ofDecimal", Decimals.decimal(number), literal(scale(number)));
+        ? callWithSeverity(
+            "mysql.wide_decimal", BINARY, Conversions.numberText(isNumber(value) ? number : value))
+        : compute("decimal", Decimals.decimal(number), literal(scale(number)));
   }
 
-  /** Calls a method of {@link WideNumbers} that returns bytes. */
-  static Expression call(String method, Expression... arguments) {
-    return invoke(WideNumbers.class, method, BINARY, arguments);
+  /** Calls a function of {@link WideNumbers} that returns bytes, by its name without the prefix. */
+  static Expression compute(String function, Expression... arguments) {
+    return call(PREFIX + function, BINARY, arguments);
   }
 
   /** Replaces the digits of a wide decimal, and keeps its type. */
@@ -135,15 +119,15 @@ public final class WideDecimals {
     return of(digits, List.of(wide));
   }
 
-  /** Applies a method of {@link WideNumbers} that keeps the type of its operand. */
-  static Expression apply(String method, Expression wide) {
-    return withDigits(wide, call(method, digits(wide)));
+  /** Applies a function of {@link WideNumbers} that keeps the type of its operand. */
+  static Expression apply(String function, Expression wide) {
+    return withDigits(wide, compute(function, digits(wide)));
   }
 
   /** Rounds to a number of digits, which is at most {@code scale} if it is constant. */
   static Expression round(Expression value, Expression count, int scale, RoundingMode mode) {
     return of(
-        call("round", digits(value), count, literal(mode.name())),
+        compute("round", digits(value), count, literal(mode.name())),
         Math.min(scale, scale(value)),
         Math.min(scale, Decimals.usedScale(value)));
   }
@@ -158,7 +142,7 @@ public final class WideDecimals {
         Math.max(
             DeclaredType.storedDecimal(precision, scale).scale(),
             Math.min(scale, Decimals.usedScale(value)));
-    return of(call("cast", digits(value), literal(precision), literal(scale)), scale, usedScale);
+    return of(compute("cast", digits(value), literal(precision), literal(scale)), scale, usedScale);
   }
 
   /** Adds three groups of digits separately, because each of Spark's sums has only 38. */
@@ -167,16 +151,15 @@ public final class WideDecimals {
         position ->
             FunctionTable.spark(
                 "sum",
-                invoke(
-                    WideNumbers.class,
-                    "part",
+                call(
+                    "mysql.wide_part",
                     new DecimalType(PRECISION_MAX, 0),
                     digits(wide),
                     literal(position)));
     return withDigits(
         wide,
-        call(
-            "ofParts",
+        compute(
+            "of_parts",
             sumOfPart.apply(0),
             sumOfPart.apply(1),
             sumOfPart.apply(2),
@@ -185,33 +168,34 @@ public final class WideDecimals {
 
   /** Returns a binary string that compares as a number does. */
   static Expression key(Expression number) {
-    return call("key", digits(number));
+    return compute("key", digits(number));
   }
 
   /** Like {@link #key}, but without the hidden digits, which MySQL ignores in a sort. */
   public static Expression sortKey(Expression wide) {
-    return call("key", shownDigits(wide));
+    return compute("key", shownDigits(wide));
   }
 
   /** A decimal variable, which is not deterministic, is shown with the scale of its value. */
   private static Expression shownDigits(Expression decimal) {
     boolean padded = decimal.deterministic() || scale(decimal) < MySqlDecimals.SCALE_MAX;
-    return call("shown", digits(decimal), literal(scale(decimal)), literal(padded));
+    return compute("shown", digits(decimal), literal(scale(decimal)), literal(padded));
   }
 
   static Expression text(Expression decimal) {
-    return cast(shownDigits(decimal), STRING);
+    return call("mysql.wide_text", STRING, shownDigits(decimal));
   }
 
   /** Returns all digits as a string, for a consumer that rounds them. */
   public static Expression unroundedText(Expression number) {
-    return cast(digits(number), STRING);
+    return call("mysql.wide_text", STRING, digits(number));
   }
 
   /** Returns a binary string for the final select list, which {@link #describe} recognizes. */
   public static Expression asResult(Expression wide, boolean withHiddenDigits) {
     return call(
         RESULT,
+        BINARY,
         withHiddenDigits ? digits(wide) : shownDigits(wide),
         literal(scale(wide)),
         literal(Decimals.typeScale(wide)));

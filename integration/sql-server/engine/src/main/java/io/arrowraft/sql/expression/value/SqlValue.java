@@ -1,8 +1,8 @@
 package io.arrowraft.sql.expression.value;
 
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.parser.text.LiteralValue;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.session.binlog;
 
+import io.arrowraft.function.encoding.GtidSet;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.KvClient;
 import java.time.Duration;

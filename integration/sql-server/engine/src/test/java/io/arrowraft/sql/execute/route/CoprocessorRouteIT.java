@@ -81,6 +81,44 @@ class CoprocessorRouteIT {
   }
 
   @Test
+  void constantJsonPathsAreColumnsWithTheResultsOfTheFunctions() {
+    session.run(
+        "CREATE TABLE documents (id INT PRIMARY KEY, doc JSON)",
+        """
+        INSERT INTO documents VALUES (1, NULL), (2, '7'), (3, '{"a": null}'), (4, '{"a": "7"}'),
+          (5, '{"a": [1.50, {"bb": 1e30, "c": true}]}'), (6, '{"a": 7, "b c": "é"}')""");
+    for (String path : List.of("$.a", "$.a[0]", "$.a[last]", "$.\"b c\"")) {
+      for (String form :
+          List.of(
+              "doc->>'%s'",
+              "doc->'%s'", "JSON_VALUE(doc, '%s')", "doc->'%s' = 7", "doc->>'%s' + 1")) {
+        String value = form.formatted(path);
+        assertReadsOnlyPath("SELECT %s FROM documents ORDER BY id".formatted(value));
+        assertReadsOnlyPath(
+            "SELECT count(*) FROM documents GROUP BY %s ORDER BY 1".formatted(value));
+      }
+    }
+    assertThat(
+            assertReadsOnlyPath(
+                "SELECT doc->>'$.a' a, count(*) FROM documents WHERE doc->>'$.a' <> 'x' GROUP BY a ORDER BY a"))
+        .contains("pushed aggregates=[COUNT")
+        .doesNotContain("not pushed");
+    assertReadsOnlyPath(
+        "SELECT doc->>'$.a' a, sum(amount) FROM documents JOIN events USING (id) GROUP BY a ORDER BY a");
+  }
+
+  /** Compares the routes, and returns the plan of the coprocessor route. */
+  private String assertReadsOnlyPath(String sql) {
+    session.run("SET arrowraft_route = 'local'");
+    List<String> expected = session.rows(sql);
+    session.run("SET arrowraft_route = 'coprocessor'");
+    assertThat(session.rows(sql)).as(sql).isEqualTo(expected);
+    String plan = plan(sql);
+    assertThat(plan).as(sql).containsPattern("columns=\\[(id, )?doc->");
+    return plan;
+  }
+
+  @Test
   void severalGroupingKeysWithoutStatisticsDoNotMultiplyTheEstimate() {
     assertThat(route("SELECT count(*) FROM events GROUP BY kind, amount, note"))
         .startsWith("Route: coprocessor")

@@ -37,12 +37,11 @@ final class CallDurationsTest {
               "CAST('1e-300000000' AS DECIMAL)")) {
         assertThat(large.fails(SqlError.VALUE_TOO_LONG, query.apply(call))).contains("steps");
       }
-      for (String call :
-          List.of(
-              "locate(@, #)",
-              "substring_index(#, @, 1)",
-              "json_contains(json_array(#), json_array(@))")) {
-        assertThat(mysql.fails(SqlError.VALUE_TOO_LONG, query.apply(call))).contains("steps");
+      assertThat(mysql.rows(query.apply("json_contains(json_array(#), json_array(@))"))).hasSize(1);
+      // The library's searches need no limit, because they can be interrupted.
+      mysql.run("SET max_execution_time = 200");
+      for (String call : List.of("locate(@, #)", "substring_index(#, @, 1)")) {
+        mysql.fails(SqlError.STATEMENT_TIMEOUT, query.apply(call));
       }
       assertThat(
               large.rows(

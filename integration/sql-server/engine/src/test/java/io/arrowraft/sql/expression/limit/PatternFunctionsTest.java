@@ -167,6 +167,7 @@ final class PatternFunctionsTest {
             "*a",
             "(",
             "(".repeat(200) + ")".repeat(200),
+            "[" + "漢".repeat(10_000) + "]",
             "a".repeat(30_000))) {
       assertThatThrownBy(() -> new BoundedCall(new RLike(literal("a"), literal(regex))).eval(null))
           .as(regex)

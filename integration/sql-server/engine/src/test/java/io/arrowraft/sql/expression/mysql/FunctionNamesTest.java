@@ -29,6 +29,21 @@ public class FunctionNamesTest {
         .containsExactlyInAnyOrderElementsOf(read(SHARED_NAMES));
   }
 
+  /** Returns the functions that MySQL's dialect defines itself. */
+  public static List<String> definedForMySql() {
+    FunctionRegistry mysql = DialectRules.of(Dialect.MYSQL).functions();
+    return list(mysql.listFunction()).stream()
+        .filter(
+            name ->
+                FunctionTable.class
+                    .getName()
+                    .equals(mysql.lookupFunction(name).get().getClassName()))
+        .map(FunctionIdentifier::funcName)
+        .filter(name -> name.matches("\\w+") && !name.startsWith(FunctionTable.SPARK_PREFIX))
+        .sorted()
+        .toList();
+  }
+
   /** Returns the functions that keep Spark's implementation in MySQL's dialect. */
   public static List<String> inheritedFromSpark() {
     FunctionRegistry mysql = DialectRules.of(Dialect.MYSQL).functions();

@@ -2,6 +2,7 @@ package io.arrowraft.sql.mysql.value;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.encoding.ClientCharset;
@@ -12,7 +13,6 @@ import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;

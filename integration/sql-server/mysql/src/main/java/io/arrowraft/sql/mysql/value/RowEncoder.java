@@ -1,17 +1,15 @@
 package io.arrowraft.sql.mysql.value;
 
+import io.arrowraft.function.number.MySqlDecimals;
+import io.arrowraft.function.number.NumberText;
 import io.arrowraft.sql.catalog.type.NumberDisplay;
 import io.arrowraft.sql.encoding.ClientCharset;
 import io.arrowraft.sql.encoding.FieldType;
 import io.arrowraft.sql.encoding.SparkValueText;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.runtime.DeclaredValues;
-import io.arrowraft.sql.expression.runtime.MySqlJson;
-import io.arrowraft.sql.expression.runtime.MySqlNumbers;
 import io.arrowraft.sql.mysql.wire.PacketWriter;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.ZeroDates;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -109,7 +107,7 @@ public final class RowEncoder {
       case FieldType.FLOAT ->
           binary
               ? (row, i, out) -> out.int4(Float.floatToIntBits(row.getFloat(i)))
-              : (row, i, out) -> ascii(MySqlNumbers.floatText(row.getFloat(i)).toString(), out);
+              : (row, i, out) -> ascii(NumberText.ofFloat(row.getFloat(i)), out);
       case FieldType.DOUBLE ->
           binary
               ? (row, i, out) -> out.integer(Double.doubleToLongBits(row.getDouble(i)), 8)
@@ -169,7 +167,7 @@ public final class RowEncoder {
   }
 
   private static ValueEncoder displayed(DataType type, NumberDisplay display) {
-    return (row, i, out) -> ascii(DeclaredValues.text(row.get(i, type), display), out);
+    return (row, i, out) -> ascii(display.format(row.get(i, type)), out);
   }
 
   private static ValueEncoder bits(DataType type, int count) {
@@ -261,7 +259,7 @@ public final class RowEncoder {
 
   private ValueEncoder json(DataType type) {
     if (type instanceof VariantType) {
-      return (row, i, out) -> string(MySqlJson.text(row.getVariant(i)), out);
+      return (row, i, out) -> string(TextFormats.json(row.getVariant(i)), out);
     }
     return text(type, SparkValueText.nestedJson(type, zone));
   }

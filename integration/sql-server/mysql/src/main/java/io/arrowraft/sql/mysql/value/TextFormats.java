@@ -1,8 +1,12 @@
 package io.arrowraft.sql.mysql.value;
 
-import io.arrowraft.sql.expression.runtime.MySqlNumbers;
+import io.arrowraft.function.number.NumberText;
 import io.arrowraft.table.ZeroDates;
+import io.arrowraft.table.variant.VariantPrinter;
+import io.arrowraft.table.variant.VariantReader;
 import java.time.LocalDateTime;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.apache.spark.unsafe.types.VariantVal;
 
 /** Formats values as MySQL's text protocol does. */
 final class TextFormats {
@@ -14,9 +18,14 @@ final class TextFormats {
   static String floatingPoint(double value) {
     String java = Double.toString(value);
     if (java.length() > PLAIN_LENGTH_MAX || java.indexOf('E') >= 0) {
-      return MySqlNumbers.doubleText(value).toString();
+      return NumberText.ofDouble(value);
     }
     return java.endsWith(".0") ? java.substring(0, java.length() - 2) : java;
+  }
+
+  static UTF8String json(VariantVal value) {
+    return UTF8String.fromString(
+        VariantPrinter.mysqlJson(VariantReader.of(value.getMetadata(), value.getValue())));
   }
 
   static String dateTime(LocalDateTime value, int digits) {

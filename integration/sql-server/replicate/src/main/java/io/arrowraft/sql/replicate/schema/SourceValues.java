@@ -1,5 +1,6 @@
 package io.arrowraft.sql.replicate.schema;
 
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.binlog.json.BinaryJsonDecoder;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
@@ -10,7 +11,6 @@ import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.ZeroDates;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import io.arrowraft.table.evaluation.RowRules;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -1,6 +1,6 @@
 package io.arrowraft.sql.replicate.source;
 
-import io.arrowraft.sql.session.binlog.GtidSet;
+import io.arrowraft.function.encoding.GtidSet;
 import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -3,8 +3,7 @@ package io.arrowraft.spark.planner.statistics.analyze;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Expression;
-import io.arrowraft.coprocessor.plan.ScalarFunction;
-import io.arrowraft.coprocessor.plan.function.hash.HllRegister;
+import io.arrowraft.function.hash.HllRegister;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.planner.pushdown.KeyDatums;
 import io.arrowraft.spark.planner.statistics.ColumnDistribution;
@@ -56,7 +55,7 @@ final class ColumnSummary {
   /** Returns an INTEGER hash of a value, from which a sketch is built. */
   static Expression register(Expression value) {
     Expression bits = Expression.Literal.of(DataType.INTEGER, (long) HllRegister.BITS_MAX);
-    return new Expression.Call(ScalarFunction.HLL_REGISTER, List.of(value, bits), DataType.INTEGER);
+    return Expression.call(HllRegister.NAME, DataType.INTEGER, value, bits);
   }
 
   List<AggregateCall> aggregates() {

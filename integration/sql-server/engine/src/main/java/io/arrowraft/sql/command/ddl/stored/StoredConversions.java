@@ -2,6 +2,7 @@ package io.arrowraft.sql.command.ddl.stored;
 
 import static io.arrowraft.table.RowExpression.call;
 
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.type.DeclaredType;
@@ -18,7 +19,6 @@ import io.arrowraft.table.IntervalType;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.RowExpression.Constant;
 import io.arrowraft.table.RowOperator;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

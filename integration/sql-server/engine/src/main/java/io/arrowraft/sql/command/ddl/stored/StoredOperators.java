@@ -3,9 +3,9 @@ package io.arrowraft.sql.command.ddl.stored;
 import static io.arrowraft.sql.command.ddl.stored.StoredConversions.type;
 import static io.arrowraft.table.RowExpression.call;
 
+import io.arrowraft.function.time.MySqlDates;
 import io.arrowraft.sql.command.ddl.apply.UnsupportedDdl;
 import io.arrowraft.sql.expression.mysql.MySqlCasts;
-import io.arrowraft.sql.expression.runtime.MySqlDates;
 import io.arrowraft.sql.parser.tree.query.ArithmeticExpression;
 import io.arrowraft.sql.parser.tree.query.BetweenPredicate;
 import io.arrowraft.sql.parser.tree.query.CastExpression;

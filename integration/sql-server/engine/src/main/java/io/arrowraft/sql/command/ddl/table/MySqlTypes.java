@@ -2,13 +2,13 @@ package io.arrowraft.sql.command.ddl.table;
 
 import static io.arrowraft.sql.catalog.type.DeclaredType.named;
 
+import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.command.ddl.apply.UnsupportedDdl;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.error.SqlException;
 import io.arrowraft.sql.parser.tree.ddl.ColumnType;
-import io.arrowraft.table.evaluation.MySqlDecimals;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;

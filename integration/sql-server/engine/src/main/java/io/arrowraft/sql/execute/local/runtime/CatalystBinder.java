@@ -1,11 +1,13 @@
 package io.arrowraft.sql.execute.local.runtime;
 
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.correlation.FirstOccurrence;
 import io.arrowraft.sql.expression.correlation.OuterValue;
 import io.arrowraft.sql.expression.correlation.PerRowValue;
 import io.arrowraft.sql.expression.limit.BoundedCall;
+import io.arrowraft.sql.expression.limit.LimitedCall;
 import io.arrowraft.sql.expression.limit.LimitedExpression;
 import io.arrowraft.sql.expression.runtime.MySqlSleep;
 import io.arrowraft.sql.plan.ParameterSlot;
@@ -158,7 +160,9 @@ public final class CatalystBinder {
                 duration.eval(row) instanceof Double seconds
                     ? MySqlSleep.sleep(seconds, run.context())
                     : null);
-      } else if ((node instanceof StaticInvoke || node instanceof BoundedCall)
+      } else if ((node instanceof LibraryCall
+              || node instanceof StaticInvoke
+              || node instanceof BoundedCall)
           && isConstant(node)) {
         // Typically the conversion of a parameter, such as a string to a date.
         if (!constants.containsKey(node)) {
@@ -194,6 +198,9 @@ public final class CatalystBinder {
       if (copy instanceof LimitedExpression limited) {
         limited.bindTo(run::values);
         return limited;
+      } else if (copy instanceof LimitedCall call) {
+        call.bindTo(run::values);
+        return call;
       }
       boolean seeded = Trees.field(node, "hideSeed").filter(Boolean.FALSE::equals).isPresent();
       if (copy instanceof ExpressionWithRandomSeed random && !seeded) {

@@ -6,7 +6,6 @@ import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.options.NativeTypes;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.config.SqlSettings;
-import io.arrowraft.sql.expression.mysql.StoreArithmetic;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.plan.PlanTrees;
 import io.arrowraft.sql.session.EngineContext;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.execution.datasources.v2.ChangelogTable;
@@ -69,8 +69,7 @@ public final class PlanBinder {
   }
 
   public LogicalPlan bind(LogicalPlan plan, Object[] parameters, long timestamp) {
-    return PlanTrees.transformExpressions(
-            ParameterSlot.bind(plan, parameters), StoreArithmetic::rewrite)
+    return ParameterSlot.bind(plan, parameters)
         .transformUpWithSubqueries(
             Trees.everywhere(
                 node ->
@@ -96,6 +95,10 @@ public final class PlanBinder {
 
   /** Returns the value of Spark's setting with which the stores can compute a plan's decimals. */
   public static boolean allowsPrecisionLoss(LogicalPlan plan) {
-    return PlanTrees.expressions(plan).stream().noneMatch(StoreArithmetic::forbidsPrecisionLoss);
+    return PlanTrees.expressions(plan).stream()
+        .noneMatch(
+            node ->
+                node instanceof BinaryArithmetic operator
+                    && !operator.evalContext().allowDecimalPrecisionLoss());
   }
 }

@@ -37,6 +37,7 @@ final class ExecutorJar {
           "io/micrometer",
           "org/HdrHistogram",
           "org/LatencyUtils",
+          "org/jspecify",
           "com/google/protobuf",
           "com/google/re2j",
           "com/google/rpc");

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.execute.route.spark;
 
+import io.arrowraft.spark.planner.cluster.TaskWarnings;
 import io.arrowraft.spark.planner.cluster.connection.SparkCallers;
 import io.arrowraft.sql.config.SqlSettings;
 import io.arrowraft.sql.error.SqlError;
@@ -42,6 +43,7 @@ public final class SparkJob implements AutoCloseable {
     this.session = session;
     this.context = context;
     ValueBudget.registerTasks(group(), context);
+    TaskWarnings.register(context.query(), context.warnings());
   }
 
   /** Runs all stages of a query but the last. A command runs completely. */
@@ -111,6 +113,7 @@ public final class SparkJob implements AutoCloseable {
   @Override
   public void close() {
     ValueBudget.unregisterTasks(group());
+    TaskWarnings.unregister(context.query());
     releaseMemory();
     SparkContext spark = session.sparkContext();
     if (spark.isStopped()) {

@@ -1,0 +1,76 @@
+package io.arrowraft.sql.expression.mysql;
+
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.cast;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
+import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
+import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
+
+import io.arrowraft.function.time.DateCasts;
+import io.arrowraft.spark.planner.catalyst.LibraryCall;
+import io.arrowraft.table.ZeroDates;
+import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Add;
+import org.apache.spark.sql.catalyst.expressions.EqualTo;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.If;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.Multiply;
+import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DateType;
+
+/**
+ * Expresses MySQL's common date functions in Spark SQL, so that Spark applications can read the
+ * views that use them. {@code MONTH(d)} becomes {@code IF(d = DATE '0000-01-01', 0, month(d))}. The
+ * results differ only for a sum outside the years 0 to 9999, which Spark returns.
+ */
+public final class SparkDateForms {
+  private SparkDateForms() {}
+
+  /** Rewrites one node, whose children have been rewritten. */
+  public static Expression rewrite(Expression node) {
+    if (!(node instanceof LibraryCall function)
+        || node.children().isEmpty()
+        || !node.deterministic()) {
+      return node;
+    }
+    Expression form = formOf(function);
+    return MySqlFunctions.resolve(function.prettyName(), form);
+  }
+
+  private static Expression formOf(LibraryCall function) {
+    List<Expression> arguments = function.arguments();
+    Expression value = arguments.get(0);
+    DataType type = function.dataType();
+    return switch (function.name()) {
+      case DateCasts.NULL_IF_ZERO -> nonZero(value);
+      case "mysql.quarter", "mysql.month", "mysql.day" ->
+          ifZero(value, literal(0), spark(function.prettyName(), value));
+      case "mysql.at_zone" -> ifZero(value, zero(type), cast(value, type));
+      case "mysql.date_text" -> ifZero(value, literal(ZeroDates.TEXT), cast(value, type));
+      case "mysql.date_add", "mysql.add_months" -> new Add(nonZero(value), arguments.get(1));
+      case "mysql.negate_interval", "mysql.negate_months" -> new UnaryMinus(value);
+      case "mysql.seconds_interval" -> cast(value, type);
+      case "mysql.day_time_interval", "mysql.year_month_interval" -> {
+        Expression oneUnit = function.withArguments(List.of(literal(1L), arguments.get(1)));
+        yield cast(MySqlFunctions.resolve("INTERVAL", new Multiply(oneUnit, value)), type);
+      }
+      default -> function;
+    };
+  }
+
+  private static Expression nonZero(Expression date) {
+    return ifZero(date, nullOf(date.dataType()), date);
+  }
+
+  private static Expression ifZero(Expression date, Expression forZero, Expression otherwise) {
+    return ZeroDateOperands.mayBeZero(date)
+        ? new If(new EqualTo(date, zero(date.dataType())), forZero, otherwise)
+        : otherwise;
+  }
+
+  private static Literal zero(DataType type) {
+    return new Literal(
+        type instanceof DateType ? (Object) ZeroDates.DAYS : (Object) ZeroDates.MICROS, type);
+  }
+}

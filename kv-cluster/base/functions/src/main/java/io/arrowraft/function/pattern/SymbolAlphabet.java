@@ -1,0 +1,157 @@
+package io.arrowraft.function.pattern;
+
+import io.arrowraft.function.CallContext;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.pattern.RegexSyntax.Kind;
+import io.arrowraft.function.pattern.RegexSyntax.Part;
+import io.arrowraft.function.text.LetterCase;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns one <em>symbol</em> to all characters that a pattern does not distinguish. Java tests
+ * each new character against each one-character part of the pattern, which cannot backtrack. The
+ * results are the character's <em>signature</em>.
+ */
+final class SymbolAlphabet {
+  /** The symbols that RE2's {@code \b} takes for word characters. */
+  private static final String WORD_SYMBOLS =
+      "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+
+  private static final char FIRST_OTHER_SYMBOL = 0x4e00;
+
+  /** Occurs in no text. It keeps a class from being empty, or from being a pair of letter cases. */
+  private static final char NO_SYMBOL = 1;
+
+  private static final int SYMBOLS_MAX = 2_000;
+  private static final int KNOWN_CHARACTERS_MAX = 4_096;
+  private static final long ENTRY_BYTES = 64;
+  private static final long TEST_BYTES = 1_024;
+
+  private final Map<Part, Test> tests = new LinkedHashMap<>();
+  private final Map<BitSet, Character> symbols = new LinkedHashMap<>();
+  private final Map<Integer, Character> known = new HashMap<>();
+  private final char[] knownAscii = new char[128];
+  private int wordSymbols;
+  private long testedLength;
+  private int version;
+
+  /** The test for the word characters of {@code \b}; null if the pattern has no such anchor. */
+  private @Nullable Test word;
+
+  /** The signature of the characters that RE2 sees as {@code \n}, which only anchors match. */
+  private BitSet terminator = new BitSet();
+
+  /**
+   * Computes one bit of a signature.
+   *
+   * @param withoutUnicodeCase for characters whose case differs between Java versions
+   */
+  private record Test(int bit, Pattern pattern, Pattern withoutUnicodeCase) {}
+
+  SymbolAlphabet(List<Part> parts) {
+    for (Part part : parts) {
+      if (part.kind() == Kind.CHARACTER) {
+        test(part);
+      } else if (part.text().equalsIgnoreCase("\\b")) {
+        Test previous = word;
+        word = test(new Part(Kind.CHARACTER, "\\b.|\\p{Mn}", part.has('U') ? "sU" : "s"));
+        if (previous != null && !previous.equals(word)) {
+          throw Regex.rejected(
+              "Its word boundaries differ in the flag U. Set the flag at the start");
+        }
+      }
+    }
+  }
+
+  private Test test(Part part) {
+    return tests.computeIfAbsent(
+        part,
+        absent -> {
+          testedLength += part.text().length();
+          Pattern ascii = Pattern.compile("(?" + part.flags() + "-u)" + part.text());
+          Pattern pattern =
+              part.has('u') ? Pattern.compile("(?" + part.flags() + ")" + part.text()) : ascii;
+          return new Test(tests.size(), pattern, ascii);
+        });
+  }
+
+  /** Returns a number that changes whenever the result of {@link #appendClass} may change. */
+  int version() {
+    return version;
+  }
+
+  long retainedBytes() {
+    return (TEST_BYTES + symbols.size()) * tests.size()
+        + ENTRY_BYTES * (testedLength + known.size() + symbols.size());
+  }
+
+  char symbolOf(CallContext context, int character) {
+    if (character < knownAscii.length) {
+      if (knownAscii[character] == 0) {
+        knownAscii[character] = symbol(signature(context, character));
+      }
+      return knownAscii[character];
+    }
+    if (known.size() > KNOWN_CHARACTERS_MAX) {
+      known.clear();
+    }
+    return known.computeIfAbsent(character, absent -> symbol(signature(context, character)));
+  }
+
+  /** Returns the symbol for a character at which the line anchors match. */
+  char lineEnd(CallContext context, int character) {
+    BitSet signature = signature(context, character);
+    if (!signature.equals(terminator)) {
+      terminator = signature;
+      version++;
+    }
+    return '\n';
+  }
+
+  /** Appends RE2's class of the symbols that a part matches. */
+  void appendClass(Part part, StringBuilder regex) {
+    int bit = test(part).bit();
+    regex.append('[').append(NO_SYMBOL).append(terminator.get(bit) ? "\n" : "");
+    symbols.forEach((signature, symbol) -> regex.append(signature.get(bit) ? symbol : ""));
+    regex.append(']');
+  }
+
+  private BitSet signature(CallContext context, int character) {
+    context.charge(testedLength);
+    String text = Character.toString(character);
+    boolean hasCase = LetterCase.hasStableMapping(character);
+    BitSet signature = new BitSet();
+    for (Test test : tests.values()) {
+      signature.set(
+          test.bit(),
+          (hasCase ? test.pattern() : test.withoutUnicodeCase()).matcher(text).matches());
+    }
+    return signature;
+  }
+
+  private char symbol(BitSet signature) {
+    return symbols.computeIfAbsent(
+        signature,
+        absent -> {
+          boolean isWord = word != null && signature.get(word.bit());
+          if (symbols.size() == SYMBOLS_MAX || (isWord && wordSymbols == WORD_SYMBOLS.length())) {
+            throw tooManyCharacters();
+          }
+          version++;
+          return isWord
+              ? WORD_SYMBOLS.charAt(wordSymbols++)
+              : (char) (FIRST_OTHER_SYMBOL + symbols.size());
+        });
+  }
+
+  static EvaluationException tooManyCharacters() {
+    return Regex.rejected(
+        "It distinguishes too many different characters. Use several simpler patterns");
+  }
+}

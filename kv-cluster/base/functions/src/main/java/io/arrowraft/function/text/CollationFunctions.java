@@ -1,0 +1,102 @@
+package io.arrowraft.function.text;
+
+import io.arrowraft.function.CallContext;
+import io.arrowraft.function.Scalar;
+import io.arrowraft.function.Text;
+import io.arrowraft.table.collation.Collation;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Converts strings so that binary comparisons and searches follow a {@link Collation}. */
+public final class CollationFunctions {
+  public static final String SORT_KEY = "sort_key";
+  public static final String FOLD = "fold";
+  public static final String FOLD_PATTERN = "fold_pattern";
+
+  private CollationFunctions() {}
+
+  /** Returns bytes whose order is that of the string under a collation. */
+  @Scalar(SORT_KEY)
+  public static byte[] sortKey(CallContext context, Text text, Collation collation) {
+    return collation.sortKey(
+        text.array(),
+        text.offset(),
+        text.offset() + text.length(),
+        bytes -> TextBuilder.reserve(context, bytes));
+  }
+
+  /** Replaces each character with one that represents all equal characters of a collation. */
+  @Scalar(FOLD)
+  public static Text fold(CallContext context, Text text, Collation collation) {
+    if (text.isAscii()) {
+      return Text.wrap(collation.foldAscii(text.array(), text.offset(), text.length()));
+    }
+    TextBuilder folded = new TextBuilder(context, text.length());
+    for (int at = 0; at < text.length(); at = text.afterCodePoint(at)) {
+      folded.appendCodePoint(collation.fold(text.codePointAt(at)));
+    }
+    return folded.build();
+  }
+
+  /** Folds a pattern of LIKE, and replaces its escape character with a backslash. */
+  @Scalar(FOLD_PATTERN)
+  public static String foldPattern(String pattern, Collation collation, int escape) {
+    return collation.foldPattern(pattern, escape);
+  }
+
+  /**
+   * Returns the name of a string's collation. The planner replaces the call in a statement that has
+   * collations.
+   */
+  @Scalar("mysql.collation")
+  public static String collation(@Nullable Text text) {
+    return "utf8mb4_0900_bin";
+  }
+
+  /** Returns the position of a substring under a collation, or 0. */
+  @Scalar("mysql.locate")
+  public static int locate(
+      CallContext context, Text sought, Text text, long start, Collation collation) {
+    if (start < 1 || sought.isEmpty()) {
+      return TextSearch.locate(context, sought, text, start);
+    }
+    // Each character of latin1 has one byte in MySQL.
+    if ((sought.isAscii() && text.isAscii()) || collation == Collation.LATIN1_SWEDISH_CI) {
+      return TextSearch.locate(
+          context, fold(context, sought, collation), fold(context, text, collation), start);
+    }
+    int found = indexOfEqual(context, text, sought, text.skip(0, start - 1), collation);
+    return found < 0 ? 0 : text.slice(0, found).characters() + 1;
+  }
+
+  /** As in MySQL, a match must have as many bytes as the sought string. */
+  private static int indexOfEqual(
+      CallContext context, Text text, Text sought, int from, Collation collation) {
+    // The last byte keeps the collation from ignoring trailing spaces.
+    byte[] window =
+        new TextBuilder(context, sought.length() + 1L)
+            .append(sought)
+            .appendByte('|')
+            .build()
+            .toBytes();
+    byte[] wanted = sortKey(context, Text.wrap(window), collation);
+    int first = collation.fold(sought.codePointAt(0));
+    for (int at = from; at <= text.length() - sought.length(); at = text.afterCharacter(at)) {
+      if (!areDifferentAsciiLetters(text.at(at), first)) {
+        context.charge(window.length);
+        System.arraycopy(text.array(), text.offset() + at, window, 0, sought.length());
+        if (Arrays.equals(wanted, collation.sortKey(window))) {
+          return at;
+        }
+      }
+    }
+    return -1;
+  }
+
+  /** Such letters never start equal strings. */
+  private static boolean areDifferentAsciiLetters(int left, int right) {
+    return LetterCase.isAsciiLetter(left)
+        && LetterCase.isAsciiLetter(right)
+        && (left | 0x20) != (right | 0x20);
+  }
+}

@@ -1,0 +1,114 @@
+package io.arrowraft.function.time;
+
+import static io.arrowraft.function.time.Micros.DAY;
+import static io.arrowraft.function.time.Micros.HOUR;
+import static io.arrowraft.table.DataType.Kind.TIMESTAMP;
+import static io.arrowraft.table.DataType.Kind.TIMESTAMP_NTZ;
+
+import io.arrowraft.function.CallContext;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.Scalar;
+import io.arrowraft.function.Severity;
+import io.arrowraft.function.SqlType;
+import io.arrowraft.function.Text;
+import java.time.DateTimeException;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts strings to dates and times. A function with a severity reports an invalid string, and
+ * uses its valid start or returns NULL.
+ */
+public final class MySqlDateConversions {
+  private static final Pattern DATE_PREFIX =
+      Pattern.compile(
+          "\\s*+\\d{2,4}+[-/.]\\d\\d?+[-/.]\\d\\d?+(?:[ T]++\\d\\d?+(?::\\d\\d?+){0,2}+(?:\\.\\d++)?+)?+");
+  private static final Pattern TIME_PREFIX =
+      Pattern.compile("\\s*+(?<sign>-?+)(?<hours>\\d++)(?::[0-5]?\\d){1,2}+(?:\\.\\d++)?+");
+
+  private MySqlDateConversions() {}
+
+  /** Applies a parser to a string, or else to the date at its start. Returns null if both fail. */
+  static <T> @Nullable T parseLeniently(
+      CallContext context, Text text, Function<Text, T> parser, Severity severity) {
+    try {
+      return parser.apply(text);
+    } catch (EvaluationException invalid) {
+      context.report(severity, invalid.error(), invalid.getMessage());
+      Matcher start = DATE_PREFIX.matcher(text.toString());
+      return start.lookingAt() && start.end() < text.length()
+          ? parseLeniently(context, text.slice(0, start.end()), parser, Severity.IGNORE)
+          : null;
+    }
+  }
+
+  /** Converts a string to a DATETIME or a TIMESTAMP, whichever is the type of the call. */
+  @Scalar(value = "mysql.to_datetime", canWarn = true)
+  @SqlType({TIMESTAMP_NTZ, TIMESTAMP})
+  public static @Nullable Long toDatetime(
+      CallContext context, Text text, Zone zone, Severity severity) {
+    ParsedDate date = parseLeniently(context, text, MySqlDateText::parse, severity);
+    if (date == null) {
+      return null;
+    }
+    return context.resultType().kind() == TIMESTAMP ? date.toInstant(zone) : date.toLocal(zone);
+  }
+
+  /** Converts a string to a TIMESTAMP, and fails in every mode if it is invalid. */
+  @Scalar(value = "mysql.parse_timestamp", canFail = true)
+  @SqlType(TIMESTAMP)
+  public static long parseTimestamp(Text text, Zone zone) {
+    return MySqlDateText.parse(text).toInstant(zone);
+  }
+
+  /** Converts a string to a time. */
+  @Scalar(value = "mysql.to_time", canWarn = true)
+  public static @Nullable Long toTime(CallContext context, Text text, Severity severity) {
+    Long time = parseLeniently(context, text, MySqlDateText::parseTime, severity);
+    if (time != null) {
+      return time;
+    }
+    Matcher start = TIME_PREFIX.matcher(text.toString());
+    if (!start.lookingAt()) {
+      return null;
+    } else if (Double.parseDouble(start.group("hours")) * HOUR > MySqlTimes.TIME_MAX) {
+      return start.group("sign").isEmpty() ? MySqlTimes.TIME_MAX : -MySqlTimes.TIME_MAX;
+    }
+    return parseLeniently(
+        context, text.slice(0, start.end()), MySqlDateText::parseTime, Severity.IGNORE);
+  }
+
+  /** Returns the day of the month of a string, or 0 if it is only a time. */
+  @Scalar(value = "mysql.day_of_text", canFail = true)
+  public static int dayOfMonth(Text text) {
+    return MySqlDateText.startsWithDate(text)
+        ? MySqlDates.day(DateCasts.date(MySqlDateText.parse(text).datetime()))
+        : 0;
+  }
+
+  /**
+   * Parses a string with a pattern. Returns NULL if it does not match or is not a complete date.
+   */
+  @Scalar(value = "mysql.str_to_date", canFail = true)
+  @SqlType(TIMESTAMP_NTZ)
+  public static @Nullable Long strToDate(Text text, Text pattern) {
+    try {
+      PatternReader fields = new PatternReader(text, pattern);
+      return fields.date().toEpochDay() * DAY + fields.time();
+    } catch (DateTimeException mismatch) {
+      return null;
+    }
+  }
+
+  /** Parses a string with a pattern that has no date. Returns NULL if it does not match. */
+  @Scalar(value = "mysql.str_to_time", canFail = true)
+  public static @Nullable Long strToTime(Text text, Text pattern) {
+    try {
+      return new PatternReader(text, pattern).time();
+    } catch (DateTimeException mismatch) {
+      return null;
+    }
+  }
+}
