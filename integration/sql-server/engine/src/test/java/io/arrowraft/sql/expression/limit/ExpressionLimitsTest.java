@@ -311,6 +311,11 @@ final class ExpressionLimitsTest {
           String query = "SELECT `%s`(%s)".formatted(function, String.join(", ", arguments));
           long before = allocatedBytes();
           String outcome = outcome(session, query);
+          if (allocatedBytes() - before > ALLOCATION_MAX) {
+            // The first call may load tables, such as ICU's. The alias bypasses the plan cache.
+            before = allocatedBytes();
+            outcome += outcome(session, query + " AS repeated");
+          }
           if (allocatedBytes() - before > ALLOCATION_MAX
               || outcome.contains("than the server has")) {
             unbounded.add(query);
