@@ -142,7 +142,7 @@ final class UpCommand implements Callable<Integer> {
       paramLabel = "SIZE",
       description = {
         "Total memory for the placement driver and the stores, such as 16GiB",
-        "(default: up to 1GiB per store)."
+        "(default: an eighth of the machine's memory per store)."
       })
   private String memory;
 

@@ -32,11 +32,8 @@ public record ClusterConfig(Configuration store, Configuration pd) {
   public static final SettingCatalog CATALOG =
       StoreSettings.CATALOG.union("a store or the placement driver", PdSettings.CATALOG);
 
-  /**
-   * Default maximum memory of one store. It keeps a cluster of three stores and three placement
-   * drivers below 4 GiB.
-   */
-  private static final long DEFAULT_STORE_BYTES_MAX = 1L << 30;
+  /** Default memory of an embedded store, and of a store on a machine with up to 8 GiB. */
+  private static final long SMALL_STORE_BYTES = 1L << 30;
 
   private static final long STORE_BYTES_MIN = 384L << 20;
 
@@ -72,16 +69,34 @@ public record ClusterConfig(Configuration store, Configuration pd) {
   /**
    * Returns a configuration that divides a machine's memory and processors among the nodes.
    *
-   * @param memoryBytes total memory of all nodes; if empty, each store gets at most 1 GiB
+   * @param memoryBytes total memory of all nodes; if empty, each store gets an eighth of the
+   *     machine's memory or 1 GiB, whichever is more, as far as three quarters of it suffice for
+   *     all nodes. The rest remains for an SQL server, Spark and the page cache
    * @throws IllegalArgumentException if the nodes do not fit into {@code memoryBytes}
    */
   public static ClusterConfig sharing(
       MachineResources machine, int stores, int placementDrivers, OptionalLong memoryBytes) {
+    long eighth = MachineResources.fraction(machine.memoryBytes(), 1, 8);
+    return divide(
+        machine, stores, placementDrivers, memoryBytes, Math.max(SMALL_STORE_BYTES, eighth));
+  }
+
+  /** Returns a configuration for stores in an application's JVM. Each gets at most 1 GiB. */
+  static ClusterConfig embedded(MachineResources machine, int stores, int placementDrivers) {
+    return divide(machine, stores, placementDrivers, OptionalLong.empty(), SMALL_STORE_BYTES);
+  }
+
+  private static ClusterConfig divide(
+      MachineResources machine,
+      int stores,
+      int placementDrivers,
+      OptionalLong memoryBytes,
+      long defaultStoreBytes) {
     long pdBytes = placementDrivers * PdSettings.SMALL_MEMORY_BYTES;
     long total = memoryBytes.orElse(MachineResources.fraction(machine.memoryBytes(), 3, 4));
     long storeBytes = MachineResources.fraction(Math.max(0, total - pdBytes), 1, stores);
     if (memoryBytes.isEmpty()) {
-      storeBytes = Math.max(STORE_BYTES_MIN, Math.min(DEFAULT_STORE_BYTES_MAX, storeBytes));
+      storeBytes = Math.max(STORE_BYTES_MIN, Math.min(defaultStoreBytes, storeBytes));
     } else if (storeBytes < STORE_BYTES_MIN || total > machine.memoryBytes()) {
       throw new IllegalArgumentException(
           "The cluster cannot use %s: its nodes need at least %s, and this machine has %s."

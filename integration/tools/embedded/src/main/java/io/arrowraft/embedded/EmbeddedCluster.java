@@ -42,7 +42,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,11 +180,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   private void open(EmbeddedOptions options) {
     int allStores = options.stores() + options.columnarStores();
     ClusterConfig config =
-        ClusterConfig.sharing(
-                MachineResources.current(),
-                allStores,
-                options.placementDrivers(),
-                OptionalLong.empty())
+        ClusterConfig.embedded(MachineResources.current(), allStores, options.placementDrivers())
             .with(
                 SettingSource.LOCAL_CLUSTER,
                 Map.of(

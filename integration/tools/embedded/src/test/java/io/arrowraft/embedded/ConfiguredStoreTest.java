@@ -148,15 +148,17 @@ class ConfiguredStoreTest {
   void localClusterDividesMemoryAndProcessorsAmongNodes() {
     MachineResources large = new MachineResources(64L << 30, 24);
     Configuration byDefault = ClusterConfig.sharing(large, 3, 1, OptionalLong.empty()).store();
-    assertThat(byDefault.text(MemorySettings.LIMIT)).isEqualTo("1GiB");
+    assertThat(byDefault.text(MemorySettings.LIMIT)).isEqualTo("8GiB");
+    assertThat(ClusterConfig.embedded(large, 3, 1).store().text(MemorySettings.LIMIT))
+        .isEqualTo("1GiB");
     assertThat(byDefault.get(ThreadSettings.COPROCESSOR_THREADS)).isEqualTo(8);
 
     ClusterConfig small =
         ClusterConfig.sharing(new MachineResources(3L << 30, 2), 3, 1, OptionalLong.empty());
     assertThat(small.validate(3, 1).store().text(MemorySettings.LIMIT)).isEqualTo("640MiB");
 
-    ClusterConfig more = ClusterConfig.sharing(large, 3, 1, OptionalLong.of(24_960 * MIB));
-    assertThat(more.store().text(MemorySettings.LIMIT)).isEqualTo("8GiB");
+    ClusterConfig more = ClusterConfig.sharing(large, 3, 1, OptionalLong.of(37_248 * MIB));
+    assertThat(more.store().text(MemorySettings.LIMIT)).isEqualTo("12GiB");
 
     assertThatIllegalArgumentException()
         .isThrownBy(
