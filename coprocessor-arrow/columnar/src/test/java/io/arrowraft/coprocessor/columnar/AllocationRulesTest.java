@@ -59,8 +59,7 @@ class AllocationRulesTest {
               + " InList.doubles InList.byteStrings JsonStrings.setPrinted"
               + " VectorArguments.copy VectorResult.set LiteralVectors.storedForm",
           "a constant of the plan, or an index of its columns",
-          "LiteralVectors.bytesOf Expressions.columnsOf"
-              + " CompleteGroupFilter.<init> BuildRowsCodec.decode",
+          "LiteralVectors.bytesOf Expressions.columnsOf BuildRowsCodec.decode",
           "the size of a header",
           "Envelope.begin Envelope.open",
           "one scalar of a stored variant",
@@ -68,7 +67,7 @@ class AllocationRulesTest {
           "one key or index entry",
           "KeyDecoder.valueOf KeyDecoder.decodePart PackedKeys.key PackedKeys$Cursor.<init>",
           "the minimum and maximum, or the dictionary, of one chunk column",
-          "PackedColumn.<init> DictionaryEncodedStrings.<init>",
+          "PackedColumn.<init> DictionaryEncodedStrings.readDictionary",
           "a number for each row of one chunk",
           "PackedKeys$Builder.build",
           "not called by a store",

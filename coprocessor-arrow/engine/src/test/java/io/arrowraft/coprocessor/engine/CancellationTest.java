@@ -118,7 +118,11 @@ class CancellationTest {
             1,
             text,
             predicate(new LibraryCallee("like"), NOTE, Literal.of("%" + "_".repeat(2_000) + "b"))),
-        of("CONTAINS", 1, text, predicate(ScalarFunction.CONTAINS, NOTE, Literal.of(pattern))),
+        of(
+            "CONTAINS",
+            1,
+            text,
+            predicate(ScalarFunction.CONTAINS, NOTE, Literal.of(pattern + "a"))),
         of("LTRIM", 1, text, call("ltrim", DataType.STRING, NOTE, others)),
         of("RTRIM", 1, text, call("rtrim", DataType.STRING, NOTE, others)),
         of("TRANSLATE", 1, text, call("spark.translate", DataType.STRING, NOTE, others, others)),

@@ -164,6 +164,28 @@ class HashJoinTest {
   }
 
   @Test
+  void groupsByStringsOfABuildSideWithManyDistinctValues() {
+    int text = TYPES.indexOf(DataType.STRING);
+    List<List<Object>> build = rows(new RandomPlans(1), 3_000, 1);
+    build.forEach(
+        row -> row.set(text, row.get(0).equals(0L) ? null : "name " + (Long) row.get(0) % 1_500));
+    TestRows table = table(rows(new RandomPlans(2), 7, 500));
+    var join =
+        new PlanStep.HashJoin(
+            JoinType.LEFT,
+            List.of(0),
+            side(build, List.of(0), true),
+            Optional.empty(),
+            List.of(WIDTH + text));
+    var groups =
+        new PlanStep.PartialAggregation(
+            List.of(Expression.column(0, DataType.STRING)), List.of(AggregateCall.countAll()));
+
+    assertThat(sorted(table.run(request(table.scan().then(join).then(groups)))))
+        .containsExactly("[name 0, 1]", "[name 1000, 2]", "[name 500, 2]", "[null, 2]");
+  }
+
+  @Test
   void joinCanFollowAnotherAndOutputStringsOfItsBuildSide() {
     List<List<Object>> rows = rows(new RandomPlans(1), 3, 1);
     TestRows table = table(rows);

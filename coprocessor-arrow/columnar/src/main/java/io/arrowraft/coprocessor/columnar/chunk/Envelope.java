@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * <pre>CRC32C of the rest | version | label length | label | body</pre>
  */
 final class Envelope {
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
   private static final int HEADER_BYTES = 3 * Integer.BYTES;
 
   private Envelope() {}

@@ -145,17 +145,23 @@ public final class PackedColumn {
       }
       decoder.decode(rows, count, target);
       if (statistics.nullCount() > 0) {
-        for (int i = 0; i < count; i++) {
-          if (nulls.get(rows[i]) != 0) {
-            target.markNull(i);
-          }
-        }
+        markNulls(rows, count, target);
       }
       if (statistics.hasExtremes()
           && statistics.extremes() instanceof LongVector extremes
           && !extremes.wide) {
         ((LongVector) target).boundMagnitude(extremes.magnitudeBits(2));
       }
+    }
+
+    private void markNulls(int[] rows, int count, Vector target) {
+      boolean hasNulls = false;
+      for (int i = 0; i < count; i++) {
+        target.nulls[i] = nulls.get(rows[i]) != 0;
+        hasNulls |= target.nulls[i];
+      }
+      target.hasNulls = hasNulls;
+      target.clearNullValues(count);
     }
   }
 

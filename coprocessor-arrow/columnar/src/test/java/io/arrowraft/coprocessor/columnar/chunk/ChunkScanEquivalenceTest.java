@@ -5,12 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.arrowraft.coprocessor.engine.Oracle;
 import io.arrowraft.coprocessor.engine.RandomPlans;
 import io.arrowraft.coprocessor.engine.TestRows;
+import io.arrowraft.coprocessor.engine.expression.Expressions;
+import io.arrowraft.coprocessor.engine.join.BuildRowsCodec;
+import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.source.RowSource;
+import io.arrowraft.coprocessor.engine.vector.BufferedRows;
+import io.arrowraft.coprocessor.engine.vector.TestVectors;
+import io.arrowraft.coprocessor.engine.vector.Vector;
 import io.arrowraft.coprocessor.plan.AggregateCall;
+import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.ColumnReference;
 import io.arrowraft.coprocessor.plan.Expression.Literal;
+import io.arrowraft.coprocessor.plan.JoinType;
 import io.arrowraft.coprocessor.plan.Plan;
+import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanPrinter;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
@@ -26,6 +35,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,6 +74,59 @@ class ChunkScanEquivalenceTest {
                   .map(row -> values.stream().map(each -> oracle.evaluate(each, row)).toList())
                   .toList());
     }
+  }
+
+  @Property(tries = 25)
+  void functionsOfOneColumnAndTheirGroupsMatchOracle(@ForAll long seed) {
+    Table table = new Table(seed);
+    for (int i = 0; i < PLANS_PER_TABLE; i++) {
+      boolean ansi = table.random.nextBoolean();
+      Oracle oracle = new Oracle(ansi);
+      List<Expression> values =
+          List.of(
+              table.functionOf(column(RandomPlans.TYPES.indexOf(DataType.STRING))),
+              table.functionOf(table.anyColumn()),
+              table.plans.expression(DataType.STRING, 2));
+      table.check(
+          PlanRequest.of(table.scan.then(new PlanStep.Projection(values))).withAnsi(ansi),
+          () ->
+              table.visible.stream()
+                  .map(row -> values.stream().map(each -> oracle.evaluate(each, row)).toList())
+                  .toList());
+      PlanStep groups = new PlanStep.PartialAggregation(values, List.of(AggregateCall.countAll()));
+      PlanRequest grouped = PlanRequest.of(table.scan.then(groups)).withAnsi(ansi);
+      table.check(grouped, () -> table.onRows(grouped));
+    }
+  }
+
+  @Property(tries = 15)
+  void joinsOnEncodedStringsMatchRowScan(@ForAll long seed, @ForAll JoinType type) {
+    Table table = new Table(seed);
+    int text = RandomPlans.TYPES.indexOf(DataType.STRING);
+    List<Integer> outputs =
+        List.of(text, type.returnsBuildColumns() ? RandomPlans.TYPES.size() : 0);
+    List<Object> keys = Stream.generate(() -> table.plans.value(DataType.STRING)).limit(4).toList();
+    HeapAllocator memory = TestVectors.memory();
+    BufferedRows rows =
+        new BufferedRows(new Vector[] {TestVectors.of(DataType.STRING, keys)}, keys.size(), memory);
+    BuildSide side =
+        new BuildSide(
+            new UUID(1, 2),
+            List.of(DataType.STRING),
+            List.of(0),
+            BuildRowsCodec.encode(rows, PlanCodec.PLAN_BYTES_MAX, memory));
+    PlanRequest request =
+        PlanRequest.of(
+            table.scan.then(
+                new PlanStep.HashJoin(type, List.of(text), side, Optional.empty(), outputs)));
+
+    // The position of a row without a partner depends on the boundaries of the batches.
+    assertThat(sorted(TestChunks.run(request, table.parts)))
+        .isEqualTo(sorted(table.onRows(request)));
+  }
+
+  private static List<String> sorted(List<List<Object>> rows) {
+    return rows.stream().map(Object::toString).sorted().toList();
   }
 
   @Property(tries = 25)
@@ -208,6 +271,27 @@ class ChunkScanEquivalenceTest {
 
     ColumnReference anyColumn() {
       return column(random.nextInt(RandomPlans.TYPES.size()));
+    }
+
+    /** Returns a random call that reads exactly one column. */
+    Expression functionOf(ColumnReference operand) {
+      return Stream.generate(() -> withOnly(operand, plans.expression(plans.type(), 3)))
+          .filter(
+              each -> each instanceof Expression.Call && Expressions.columnsOf(each).length == 1)
+          .findFirst()
+          .orElseThrow();
+    }
+
+    private Expression withOnly(ColumnReference operand, Expression expression) {
+      if (expression instanceof Expression.Call call) {
+        return new Expression.Call(
+            call.function(),
+            call.arguments().stream().map(each -> withOnly(operand, each)).toList(),
+            call.type());
+      }
+      return expression instanceof ColumnReference other && !other.equals(operand)
+          ? present(other)
+          : expression;
     }
 
     List<Expression> conditions() {

@@ -7,6 +7,9 @@ import io.arrowraft.coprocessor.engine.RandomPlans;
 import io.arrowraft.coprocessor.engine.TestRows;
 import io.arrowraft.coprocessor.engine.source.ColumnReader;
 import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.Dictionary;
+import io.arrowraft.coprocessor.engine.vector.TestVectors;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.table.DataType;
@@ -80,6 +83,20 @@ class PackedColumnTest {
             5000,
             row -> row / 1024 == 1 || row % 11 == 0 ? null : "carefully final deposits " + row);
     assertThat(column.byteSize()).isLessThan(5000 * 6);
+  }
+
+  @Example
+  void usesLargeDictionaryOnlyIfValuesRepeatAndFit() {
+    assertThat(dictionaryOf(row -> row % 8 == 0 ? null : "session " + row / 8).size())
+        .isEqualTo(2_501);
+    assertThat(dictionaryOf(row -> row % 2 == 0 ? null : "order " + row)).isNull();
+    assertThat(dictionaryOf(row -> "x".repeat(300) + row / 2)).isNull();
+  }
+
+  private static Dictionary dictionaryOf(IntFunction<Object> value) {
+    BytesVector first = new BytesVector(DataType.STRING, TestVectors.memory());
+    packAndCompare(DataType.STRING, 20_000, value).reader().read(new int[] {0}, 1, first);
+    return first.dictionary;
   }
 
   @Example

@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.expression.CommonSubexpressions;
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.group.GroupKeys;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
@@ -21,10 +22,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Partial hash aggregation operator. {@link KeyColumn} encodes group keys as fixed-width words,
- * {@link GroupTable} maps the words to group ids, and each accumulator aggregates its column by
- * group id. When memory is low, the current groups are emitted as partial results and later rows
- * start new groups.
+ * Partial hash aggregation operator. {@link GroupKeys} maps the keys to group ids, and each
+ * accumulator aggregates its column by group id. When memory is low, the current groups are emitted
+ * as partial results and later rows start new groups.
  */
 public final class AggregateOperator extends PhysicalOperator {
   /** Maximum string bytes in one emitted batch, unless a single row is larger. */
@@ -48,22 +48,14 @@ public final class AggregateOperator extends PhysicalOperator {
   private final RowFootprint resultFootprint;
   private final WorkMeter meter;
   private final MemoryBudget.StateAllocator memory;
-  // Offset of the NULL bitmap, which follows the key words and has one bit per key.
-  private final int nullWordsAt;
-  private final int width;
-  private final long[] words;
+  private final Vector[] keyVectors;
   private final int[] groupOf;
   private final RowBatch result;
   private final BytesVector[] resultStrings;
 
-  private List<KeyColumn> keyColumns;
+  private GroupKeys keys;
   private List<Accumulator> accumulators;
-  private GroupTable table;
-  private DictionaryGroupCache byCode;
   private int capacity;
-  // Estimated string bytes of the keys on output. A string is stored once but emitted with every
-  // group that contains it.
-  private long keyStringBytes;
   private int drainedGroup;
   private int drainedPart;
   private boolean isFinal;
@@ -82,19 +74,15 @@ public final class AggregateOperator extends PhysicalOperator {
     fewGroups = new LowCardinalityAggregator(budget);
     groupOf = budget.ints(RowBatch.ROWS_MAX);
     ExpressionCompiler sharing = compiler.sharing(common);
-    keyEvaluators = sharing.compileAll(node.groupBy());
+    keyEvaluators = node.groupBy().stream().map(sharing::compileUnresolved).toList();
+    keyVectors = new Vector[keyEvaluators.size()];
     result = new RowBatch(node.groupBy().size() + node.aggregates().size());
     int column = 0;
-    int keyWords = 0;
 
     for (Expression key : node.groupBy()) {
-      keyWords += KeyColumn.words(key.type());
 
       result.columns[column++] = Vector.of(key.type(), budget);
     }
-    nullWordsAt = keyWords;
-    width = keyWords + (node.groupBy().size() + Long.SIZE - 1) / Long.SIZE;
-    words = budget.longs(width * RowBatch.ROWS_MAX);
     for (AggregateCall aggregate : node.aggregates()) {
       argumentEvaluators.add(aggregate.argument().map(sharing::compile).orElse(null));
       result.columns[column++] = Vector.of(aggregate.type(), budget);
@@ -105,7 +93,7 @@ public final class AggregateOperator extends PhysicalOperator {
             .toArray(BytesVector[]::new);
     groupFilter =
         node.groupFilter()
-            .map(filter -> new CompleteGroupFilter(filter, node.groupBy(), width, compiler, budget))
+            .map(filter -> new CompleteGroupFilter(filter, compiler, budget))
             .orElse(null);
     begin();
     memory.fixBaseline();
@@ -122,18 +110,13 @@ public final class AggregateOperator extends PhysicalOperator {
 
   /** Resets the operator to an empty state. */
   private void begin() {
-    table = new GroupTable(width, memory, meter);
-    byCode = new DictionaryGroupCache(node.groupBy(), memory);
-    keyColumns =
-        node.groupBy().stream().map(key -> new KeyColumn(key.type(), memory, meter)).toList();
+    keys = new GroupKeys(node.groupBy().stream().map(Expression::type).toList(), memory, meter);
     accumulators =
         node.aggregates().stream()
             .map(aggregate -> Accumulator.of(aggregate, memory, meter))
             .toList();
-    // Without keys there is always exactly one group, so COUNT over empty input returns 0.
-    capacity = keyColumns.isEmpty() ? 1 : table.capacity();
+    capacity = keys.capacity();
     accumulators.forEach(accumulator -> accumulator.grow(capacity));
-    keyStringBytes = 0;
     drainedGroup = 0;
     drainedPart = 0;
   }
@@ -142,26 +125,21 @@ public final class AggregateOperator extends PhysicalOperator {
     return accumulators.stream().mapToLong(Accumulator::bytesPerGroup).sum();
   }
 
-  private int groups() {
-    return keyColumns.isEmpty() ? 1 : table.groups();
-  }
-
   @Override
   public boolean ensureCapacity() {
-    if (keyColumns.isEmpty() || table.groups() == 0) {
+    if (keyEvaluators.isEmpty() || keys.groups() == 0) {
       return super.ensureCapacity();
     }
     return !memory.isLow()
-        && (groupFilter == null || table.groups() <= ORDERED_GROUPS_MAX)
-        && keyStringBytes <= memory.limit()
-        && table.ensureCapacity()
-        && keyColumns.stream().allMatch(KeyColumn::ensureCapacity)
+        && (groupFilter == null || keys.groups() <= ORDERED_GROUPS_MAX)
+        && keys.stringBytes() <= memory.limit()
+        && keys.ensureCapacity()
         && growAccumulators()
         && super.ensureCapacity();
   }
 
   private boolean growAccumulators() {
-    int larger = table.capacity();
+    int larger = keys.capacity();
     if (larger == capacity) {
       return true;
     }
@@ -178,13 +156,10 @@ public final class AggregateOperator extends PhysicalOperator {
   public void accept(RowBatch batch) {
     int count = batch.count;
     common.nextBatch();
-    if (!keyColumns.isEmpty() && !byCode.find(batch, groupOf)) {
-      assignGroupIds(batch, count);
-      byCode.update(groupOf);
-    }
-    boolean few = groups() <= LowCardinalityAggregator.GROUPS_MAX;
+    assignGroupIds(batch);
+    boolean few = keys.groups() <= LowCardinalityAggregator.GROUPS_MAX;
     if (few) {
-      fewGroups.startBatch(groupOf, count, groups());
+      fewGroups.startBatch(groupOf, count, keys.groups());
     }
     for (int a = 0; a < accumulators.size(); a++) {
       Evaluator argument = argumentEvaluators.get(a);
@@ -206,7 +181,7 @@ public final class AggregateOperator extends PhysicalOperator {
   @Override
   public boolean acceptStatistics(ColumnWindow window) {
     List<AggregateCall> aggregates = node.aggregates();
-    if (!keyColumns.isEmpty()
+    if (!keyEvaluators.isEmpty()
         || !aggregates.stream().allMatch(each -> StatisticsAggregator.canCompute(each, window))) {
       return false;
     }
@@ -216,31 +191,12 @@ public final class AggregateOperator extends PhysicalOperator {
     return true;
   }
 
-  private void assignGroupIds(RowBatch batch, int count) {
-    Arrays.fill(words, 0, count * width, 0);
-    int at = 0;
-    long stringBytes = 0;
-    for (int k = 0; k < keyColumns.size(); k++) {
-      Vector key = keyEvaluators.get(k).evaluate(batch);
-      key.raiseErrors(count);
-      keyColumns.get(k).encode(key, count, words, at, width);
-      if (key.hasNulls) {
-        int nullWord = nullWordsAt + k / Long.SIZE;
-        for (int i = 0; i < count; i++) {
-          if (key.nulls[i]) {
-            words[i * width + nullWord] |= 1L << k;
-          }
-        }
-      }
-      if (key instanceof BytesVector text) {
-        stringBytes += text.bytesOf(count);
-      }
-      at += keyColumns.get(k).words();
+  private void assignGroupIds(RowBatch batch) {
+    for (int k = 0; k < keyVectors.length; k++) {
+      keyVectors[k] = keyEvaluators.get(k).evaluate(batch);
+      keyVectors[k].raiseErrors(batch.count);
     }
-    int before = table.groups();
-    table.find(words, count, groupOf);
-    // Estimate that the new groups have the average string length of this batch.
-    keyStringBytes += stringBytes * (table.groups() - before) / Math.max(1, count);
+    keys.assign(keyVectors, batch.count, groupOf);
   }
 
   @Override
@@ -250,14 +206,14 @@ public final class AggregateOperator extends PhysicalOperator {
       vector.reset(rowsMax);
     }
     int row = 0;
-    while (row < rowsMax && drainedGroup < groups() && hasCapacityAfter(row)) {
+    while (row < rowsMax && drainedGroup < keys.groups() && hasCapacityAfter(row)) {
       emit(drainedGroup, drainedPart, row);
       int parts = parts(drainedGroup);
       if (isFinal && parts > 1) {
         throw new EvaluationException(EvaluationError.ARITHMETIC_OVERFLOW);
       }
       if (groupFilter != null) {
-        groupFilter.classify(row, table, drainedGroup, parts);
+        groupFilter.classify(row, keys, drainedGroup, parts);
       }
       row++;
       drainedPart++;
@@ -266,7 +222,7 @@ public final class AggregateOperator extends PhysicalOperator {
         drainedPart = 0;
       }
     }
-    boolean more = drainedGroup < groups();
+    boolean more = drainedGroup < keys.groups();
     if (!more) {
       memory.releaseAll();
       begin();
@@ -298,18 +254,9 @@ public final class AggregateOperator extends PhysicalOperator {
   }
 
   private void emit(int group, int part, int row) {
-    int at = group * width;
-    for (int k = 0; k < keyColumns.size(); k++) {
-      long nulls = table.keys()[group * width + nullWordsAt + k / Long.SIZE];
-      if ((nulls >>> k & 1) != 0) {
-        result.columns[k].markNull(row);
-      } else {
-        keyColumns.get(k).decode(table.keys(), at, result.columns[k], row);
-      }
-      at += keyColumns.get(k).words();
-    }
+    keys.emit(group, result.columns, row);
     for (int a = 0; a < accumulators.size(); a++) {
-      accumulators.get(a).emit(group, part, result.columns[keyColumns.size() + a], row);
+      accumulators.get(a).emit(group, part, result.columns[keyEvaluators.size() + a], row);
     }
   }
 }

@@ -2,45 +2,26 @@ package io.arrowraft.coprocessor.engine.aggregate;
 
 import io.arrowraft.coprocessor.engine.expression.Evaluator;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.group.GroupKeys;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
-import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.GroupFilter;
-import java.util.List;
-import java.util.stream.IntStream;
 
 /** Applies a {@link GroupFilter} to the output of an aggregation whose input is in key order. */
 final class CompleteGroupFilter {
   private final Evaluator condition;
 
-  /** The offsets of the prefix's words within a group key. Key columns are never NULL. */
-  private final int[] prefixWords;
+  /** The indexes of the group keys that are a prefix of the primary key. */
+  private final int[] prefixKeys;
 
-  private final int width;
   private final boolean[] complete;
   private final int[] kept;
 
-  /**
-   * @param width the number of words in a group key
-   */
-  CompleteGroupFilter(
-      GroupFilter filter,
-      List<Expression> groupBy,
-      int width,
-      ExpressionCompiler compiler,
-      HeapAllocator memory) {
-    this.width = width;
+  CompleteGroupFilter(GroupFilter filter, ExpressionCompiler compiler, HeapAllocator memory) {
     condition = compiler.compile(filter.condition());
-    int[] starts = new int[groupBy.size() + 1];
-    for (int key = 0; key < groupBy.size(); key++) {
-      starts[key + 1] = starts[key] + KeyColumn.words(groupBy.get(key).type());
-    }
-    prefixWords =
-        filter.keyPrefix().stream()
-            .flatMapToInt(key -> IntStream.range(starts[key], starts[key + 1]))
-            .toArray();
+    prefixKeys = filter.keyPrefix().stream().mapToInt(Integer::intValue).toArray();
     complete = memory.resize(new boolean[0], RowBatch.ROWS_MAX);
     kept = memory.ints(RowBatch.ROWS_MAX);
   }
@@ -51,16 +32,14 @@ final class CompleteGroupFilter {
    *
    * @param parts the number of output rows of the group
    */
-  void classify(int row, GroupTable table, int group, int parts) {
+  void classify(int row, GroupKeys keys, int group, int parts) {
     complete[row] =
-        parts == 1
-            && !samePrefix(table.keys(), group, 0)
-            && !samePrefix(table.keys(), group, table.groups() - 1);
+        parts == 1 && !samePrefix(keys, group, 0) && !samePrefix(keys, group, keys.groups() - 1);
   }
 
-  private boolean samePrefix(long[] keys, int group, int other) {
-    for (int word : prefixWords) {
-      if (keys[group * width + word] != keys[other * width + word]) {
+  private boolean samePrefix(GroupKeys keys, int group, int other) {
+    for (int key : prefixKeys) {
+      if (!keys.haveSameKey(key, group, other)) {
         return false;
       }
     }

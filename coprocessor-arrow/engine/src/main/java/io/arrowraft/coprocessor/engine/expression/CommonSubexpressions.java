@@ -2,8 +2,10 @@ package io.arrowraft.coprocessor.engine.expression;
 
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Expression.Call;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -12,11 +14,18 @@ import java.util.function.Function;
  */
 public final class CommonSubexpressions {
   private final Map<Call, Evaluator> calls = new HashMap<>();
+  private final Map<Expression, CommonSubexpressions> byOperand = new LinkedHashMap<>();
   private long batchNumber;
 
   /** Invalidates the cached results. The step must call this before evaluating each batch. */
   public void nextBatch() {
     batchNumber++;
+    byOperand.values().forEach(CommonSubexpressions::nextBatch);
+  }
+
+  /** Returns the calls in the bodies of the step's {@link UnaryFunction}s that have an operand. */
+  CommonSubexpressions over(Expression operand) {
+    return byOperand.computeIfAbsent(operand, absent -> new CommonSubexpressions());
   }
 
   Evaluator share(Call call, Function<Call, Evaluator> compiler) {

@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.engine.expression;
 
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.vector.ByteRanges;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
@@ -158,7 +159,7 @@ final class Comparison implements Evaluator {
       meter.charge(x.lengths[i]);
       boolean same =
           x.lengths[i] == y.lengths[i]
-              && BytesVector.same(x.data, x.starts[i], y.data, y.starts[i], x.lengths[i]);
+              && ByteRanges.same(x.data, x.starts[i], y.data, y.starts[i], x.lengths[i]);
       signs[i] = (byte) (same ? 0 : 1);
     }
   }

@@ -25,6 +25,9 @@ public final class ExpressionCompiler {
 
   private final Optional<CommonSubexpressions> common;
 
+  /** False within the body of a {@link UnaryFunction}, whose results are cached as a whole. */
+  private final boolean memoizes;
+
   /** Creates a compiler for expressions whose warnings are not reported. */
   public ExpressionCompiler(boolean ansi, HeapAllocator memory, WorkMeter meter) {
     this(ansi, memory, meter, new WarningLog());
@@ -37,14 +40,17 @@ public final class ExpressionCompiler {
     this.memory = memory;
     this.meter = meter;
     common = Optional.empty();
+    memoizes = true;
   }
 
-  private ExpressionCompiler(ExpressionCompiler parent, CommonSubexpressions calls) {
+  private ExpressionCompiler(
+      ExpressionCompiler parent, Optional<CommonSubexpressions> common, boolean memoizes) {
     ansi = parent.ansi;
     memory = parent.memory;
     meter = parent.meter;
     warnings = parent.warnings;
-    common = Optional.of(calls);
+    this.common = common;
+    this.memoizes = memoizes;
   }
 
   /** Returns the allocator for the execution's working memory. */
@@ -65,9 +71,17 @@ public final class ExpressionCompiler {
    * batch.
    */
   public ExpressionCompiler sharing(CommonSubexpressions calls) {
-    return new ExpressionCompiler(this, calls);
+    return new ExpressionCompiler(this, Optional.of(calls), memoizes);
   }
 
+  /** Like {@link #compile}, but the result may be dictionary codes that are not resolved. */
+  public Evaluator compileUnresolved(Expression expression) {
+    return expression instanceof Expression.ColumnReference column
+        ? batch -> batch.columns[column.index()]
+        : compile(expression);
+  }
+
+  /** Returns an evaluator whose results are resolved. A string result may also be encoded. */
   public Evaluator compile(Expression expression) {
     if (expression instanceof Expression.ColumnReference column) {
       int index = column.index();
@@ -86,6 +100,31 @@ public final class ExpressionCompiler {
   }
 
   private Evaluator compileCall(Expression.Call call) {
+    Optional<UnaryFunction> function = memoizes ? UnaryFunction.of(call) : Optional.empty();
+    return function.isPresent() ? compileMemoized(function.get()) : compileKernel(call);
+  }
+
+  private Evaluator compileMemoized(UnaryFunction function) {
+    Optional<CommonSubexpressions> ofOperand = common.map(calls -> calls.over(function.operand()));
+    return new MemoizingEvaluator(
+        compileUnresolved(function.operand()),
+        new ExpressionCompiler(this, ofOperand, /* memoizes= */ false).compile(function.body()),
+        () -> new ResultCache(function, compileForCache(function.body()), memory, meter),
+        memory);
+  }
+
+  /** A cache evaluates other rows than the step does, so it cannot share the step's results. */
+  private Evaluator compileForCache(Expression body) {
+    CommonSubexpressions calls = new CommonSubexpressions();
+    Evaluator evaluator =
+        new ExpressionCompiler(this, Optional.of(calls), /* memoizes= */ false).compile(body);
+    return batch -> {
+      calls.nextBatch();
+      return evaluator.evaluate(batch);
+    };
+  }
+
+  private Evaluator compileKernel(Expression.Call call) {
     List<Expression> arguments = call.arguments();
     if (!call.isOperator()) {
       return new RowFunctionEvaluator(call, compileAll(arguments), this);
@@ -109,7 +148,7 @@ public final class ExpressionCompiler {
       case STARTS_WITH, ENDS_WITH, CONTAINS ->
           new StringMatch(
               call.operator(), compile(arguments.get(0)), compile(arguments.get(1)), memory, meter);
-      case IF, CASE_WHEN -> new CaseWhen(compileAll(arguments), call.type(), memory);
+      case IF, CASE_WHEN -> new CaseWhen(call, this);
     };
   }
 

@@ -2,6 +2,7 @@ package io.arrowraft.coprocessor.engine.expression;
 
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.vector.ByteRanges;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
@@ -56,7 +57,7 @@ final class StringMatch implements Evaluator {
   }
 
   private static boolean sameAt(BytesVector a, BytesVector b, int row, int shift) {
-    return BytesVector.same(a.data, a.starts[row] + shift, b.data, b.starts[row], b.lengths[row]);
+    return ByteRanges.same(a.data, a.starts[row] + shift, b.data, b.starts[row], b.lengths[row]);
   }
 
   /**
@@ -69,14 +70,16 @@ final class StringMatch implements Evaluator {
       return true;
     }
     byte first = b.data.get(b.starts[row]);
+    byte last = b.data.get(b.starts[row] + length - 1);
     int start = a.starts[row];
-    for (int shift = 0; shift <= slack; shift++) {
-      if (a.data.get(start + shift) == first) {
-        meter.charge(length);
-        if (sameAt(a, b, row, shift)) {
-          return true;
-        }
+    int end = start + slack + 1;
+    int candidate = ByteRanges.indexOfPair(a.data, start, end, first, last, length - 1);
+    while (candidate >= 0) {
+      meter.charge(length);
+      if (sameAt(a, b, row, candidate - start)) {
+        return true;
       }
+      candidate = ByteRanges.indexOfPair(a.data, candidate + 1, end, first, last, length - 1);
     }
     return false;
   }

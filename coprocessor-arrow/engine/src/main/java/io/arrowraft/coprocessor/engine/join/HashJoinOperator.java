@@ -7,6 +7,7 @@ import io.arrowraft.coprocessor.engine.expression.Expressions;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.vector.CodeMap;
 import io.arrowraft.coprocessor.engine.vector.Filters;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -37,6 +38,7 @@ public final class HashJoinOperator extends PhysicalOperator {
   private final int[] residualColumns;
   private final boolean buildHasNullKey;
   private final Vector[] keys;
+  private final CodeMap partnersByCode;
 
   /** The probe columns followed by the build columns, of which only the needed ones are filled. */
   private final RowBatch pairs;
@@ -90,6 +92,7 @@ public final class HashJoinOperator extends PhysicalOperator {
         join.build().keys().stream().anyMatch(key -> table.rows().column(key).hasNulls);
     keys = new Vector[keyColumns.length];
     HeapAllocator memory = compiler.memory();
+    partnersByCode = new CodeMap(memory);
     pairs = RowBatch.of(join.pairColumns(inputTypes), memory);
     result = new RowBatch(outputs.length);
     probeRows = memory.ints(RowBatch.ROWS_MAX);
@@ -114,7 +117,7 @@ public final class HashJoinOperator extends PhysicalOperator {
       }
     }
     Arrays.setAll(keys, k -> batch.columns[keyColumns[k]]);
-    table.find(keys, count, cursors, meter);
+    table.find(keys, count, cursors, partnersByCode, meter);
     finishing = type == JoinType.INNER ? count : 0;
     if (residual != null || type.returnsBuildColumns()) {
       pairing = 0;
@@ -165,6 +168,29 @@ public final class HashJoinOperator extends PhysicalOperator {
 
   /** Lists the next matching pairs in {@link #probeRows} and {@link #buildRows}. */
   private int nextPairs() {
+    int count = table.hasUniqueKeys() ? pairWithOnlyPartners() : pairAlongChains();
+    if (residual != null && count > 0) {
+      count = filterPairs(count);
+    }
+    for (int i = 0; type != JoinType.INNER && i < count; i++) {
+      matched[probeRows[i]] = true;
+    }
+    return count;
+  }
+
+  private int pairWithOnlyPartners() {
+    int end = Math.min(input.count, pairing + rowsMax);
+    int count = 0;
+    for (int row = pairing; row < end; row++) {
+      probeRows[count] = row;
+      buildRows[count] = cursors[row];
+      count += ~cursors[row] >>> 31; // Branch-free: adds 0 for NONE, which is negative.
+    }
+    pairing = end;
+    return count;
+  }
+
+  private int pairAlongChains() {
     boolean needsAll = type.returnsBuildColumns();
     int[] chains = table.next;
     int count = 0;
@@ -182,12 +208,6 @@ public final class HashJoinOperator extends PhysicalOperator {
       }
     }
     pairing = row;
-    if (residual != null && count > 0) {
-      count = filterPairs(count);
-    }
-    for (int i = 0; i < count; i++) {
-      matched[probeRows[i]] = true;
-    }
     return count;
   }
 
@@ -243,7 +263,7 @@ public final class HashJoinOperator extends PhysicalOperator {
     if (column < probeWidth) {
       target.gather(input.columns[column], probeRows, count);
     } else {
-      target.gather(table.rows().column(column - probeWidth), buildRows, count);
+      table.gather(column - probeWidth, buildRows, count, target);
     }
     return target;
   }

@@ -4,13 +4,16 @@ import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BufferedRows;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.CodeMap;
+import io.arrowraft.coprocessor.engine.vector.Dictionary;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.engine.vector.WordHash;
 import io.arrowraft.coprocessor.plan.BuildSide;
-import io.arrowraft.coprocessor.plan.KeyHash;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanException;
 import io.arrowraft.keys.Bytes;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -34,7 +37,17 @@ public final class JoinTable {
   private static final int DIRECT_SLOTS_MIN = 1 << 12;
   private static final int DIRECT_SLOTS_PER_ROW = 8;
 
+  /** Limits the arrays in which later steps cache a value for each build row. */
+  private static final int DICTIONARY_ROWS_MAX = 1 << 18;
+
   private final BufferedRows rows;
+
+  /**
+   * For a string column with many distinct values, the dictionary whose codes are the row numbers;
+   * otherwise null. Later steps then process a string once, however many probe rows it joins.
+   */
+  private final Dictionary[] rowDictionaries;
+
   private final Vector[] keys;
 
   /** The first row of each key, plus one; 0 if the slot is free. */
@@ -48,6 +61,7 @@ public final class JoinTable {
 
   private final long min;
   private final long longestRowBytes;
+  private final boolean hasUniqueKeys;
 
   /**
    * Indexes rows, and may change how their strings are encoded.
@@ -77,6 +91,7 @@ public final class JoinTable {
         memory.ints(
             direct ? (int) (high - low) + 2 : Integer.highestOneBit(Math.max(1, count - 1)) * 4);
     next = memory.ints(count);
+    Arrays.fill(next, NONE);
     for (int row = count - 1; row >= 0; row--) {
       if (!hasNull(keys, row)) {
         int slot = slotOf(keys, row, meter);
@@ -86,6 +101,17 @@ public final class JoinTable {
     }
     longestRowBytes =
         IntStream.range(0, rows.width()).mapToLong(c -> longestBytes(rows.column(c), count)).sum();
+    hasUniqueKeys = Arrays.stream(next).allMatch(row -> row == NONE);
+    rowDictionaries = new Dictionary[rows.width()];
+    Arrays.setAll(rowDictionaries, c -> rowDictionary(rows.column(c), count));
+  }
+
+  private static Dictionary rowDictionary(Vector column, int count) {
+    return column instanceof BytesVector text
+            && text.dictionary == null
+            && count <= DICTIONARY_ROWS_MAX
+        ? new Dictionary(text, count)
+        : null;
   }
 
   /**
@@ -134,17 +160,79 @@ public final class JoinTable {
     return longest;
   }
 
-  /** Writes, for each probe row, the first build row with the same key, or {@link #NONE}. */
-  void find(Vector[] probe, int count, int[] first, WorkMeter meter) {
-    if (direct && probe[0] instanceof LongVector numbers && !numbers.wide && !numbers.hasNulls) {
+  /** Returns whether a probe row has at most one partner, as in a join along a foreign key. */
+  boolean hasUniqueKeys() {
+    return hasUniqueKeys;
+  }
+
+  /** Replaces the contents of {@code target} with a column's values in the given rows. */
+  void gather(int column, int[] buildRows, int count, Vector target) {
+    if (rowDictionaries[column] == null) {
+      target.gather(rows.column(column), buildRows, count);
+    } else {
+      ((BytesVector) target).gatherEntries(rowDictionaries[column], buildRows, count);
+    }
+  }
+
+  /**
+   * Writes, for each probe row, the first build row with the same key, or {@link #NONE}.
+   *
+   * @param byCode the caller's cache, with which a single encoded key is looked up once per entry
+   */
+  void find(Vector[] probe, int count, int[] first, CodeMap byCode, WorkMeter meter) {
+    if (probe.length == 1 && isNarrow(probe[0]) && isNarrow(keys[0])) {
+      findNumbers((LongVector) probe[0], count, first, meter);
+    } else if (probe.length == 1
+        && probe[0] instanceof BytesVector text
+        && text.dictionary != null) {
+      int[] slotContents = byCode.valuesFor(text.dictionary);
       for (int row = 0; row < count; row++) {
-        first[row] = slots[directSlotOf(numbers.values[row])] - 1;
+        int code = (int) text.codes[row];
+        if (slotContents[code] == CodeMap.ABSENT) {
+          slotContents[code] = slotContent(probe, row, meter);
+        }
+        first[row] = slotContents[code] - 1;
       }
-      return;
+    } else {
+      for (int row = 0; row < count; row++) {
+        first[row] = slotContent(probe, row, meter) - 1;
+      }
     }
-    for (int row = 0; row < count; row++) {
-      first[row] = hasNull(probe, row) ? NONE : slots[slotOf(probe, row, meter)] - 1;
+  }
+
+  private static boolean isNarrow(Vector vector) {
+    return vector instanceof LongVector numbers && !numbers.wide;
+  }
+
+  private int slotContent(Vector[] probe, int row, WorkMeter meter) {
+    return hasNull(probe, row) ? 0 : slots[slotOf(probe, row, meter)];
+  }
+
+  private void findNumbers(LongVector probe, int count, int[] first, WorkMeter meter) {
+    if (direct) {
+      for (int row = 0; row < count; row++) {
+        first[row] = slots[directSlotOf(probe.values[row])] - 1;
+      }
+    } else {
+      for (int row = 0; row < count; row++) {
+        first[row] = slots[hashedSlotOf(probe.values[row], meter)] - 1;
+      }
     }
+    for (int row = 0; probe.hasNulls && row < count; row++) {
+      first[row] = probe.nulls[row] ? NONE : first[row];
+    }
+  }
+
+  /** Like {@link #slotOf}, for a single key whose values all fit in a long. */
+  private int hashedSlotOf(long key, WorkMeter meter) {
+    long[] buildKeys = ((LongVector) keys[0]).values;
+    int mask = slots.length - 1;
+    int slot = WordHash.finish(WordHash.mix(0, key)) & mask;
+    while (slots[slot] != 0 && buildKeys[slots[slot] - 1] != key) {
+      meter.charge(1);
+      slot = (slot + 1) & mask;
+    }
+    return slot;
   }
 
   private int directSlotOf(long key) {
@@ -162,11 +250,11 @@ public final class JoinTable {
     long hash = 0;
     long steps = 1;
     for (Vector column : values) {
-      hash = KeyHash.of(hash ^ column.hashAt(row));
+      hash = WordHash.mix(hash, column.hashAt(row));
       steps += column.stepsToCompare(row);
     }
     int mask = slots.length - 1;
-    for (int slot = (int) hash & mask; ; slot = (slot + 1) & mask) {
+    for (int slot = WordHash.finish(hash) & mask; ; slot = (slot + 1) & mask) {
       meter.charge(steps); // Crafted keys can all collide.
       if (slots[slot] == 0 || hasKey(slots[slot] - 1, values, row)) {
         return slot;

@@ -2,11 +2,10 @@ package io.arrowraft.coprocessor.engine.output;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
-import io.arrowraft.coprocessor.engine.vector.Dictionary;
+import io.arrowraft.coprocessor.engine.vector.CodeMap;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import io.arrowraft.table.DataType;
-import java.util.Arrays;
 
 /**
  * Buffers a string column of the pending result batch as an Arrow dictionary and its indices. The
@@ -14,16 +13,18 @@ import java.util.Arrays;
  * repeats a value if the rows come from several column chunks, or from outside any chunk.
  */
 final class DictionaryIndices {
-  private static final int ABSENT = -1;
-
   private final OutputColumn values;
   private final OutputColumn indices;
   private final LongVector scratch;
 
-  /** The index in {@link #values} for each code of {@link #source}. */
-  private final int[] indexOfCode;
+  /** The index in {@link #values} for each code of the input. */
+  private final CodeMap indexByCode;
 
-  private Dictionary source;
+  /** The input rows whose strings are not in {@link #values} yet, and those strings. */
+  private final int[] newRows;
+
+  private final BytesVector newValues;
+  private boolean inUse;
   private int valueCount;
   private long decodedBytes;
 
@@ -34,39 +35,51 @@ final class DictionaryIndices {
     this.values = values;
     indices = new OutputColumn(DataType.SMALLINT, memory);
     scratch = new LongVector(DataType.SMALLINT, memory);
-    indexOfCode = memory.resize(new int[0], RowBatch.ROWS_MAX);
+    indexByCode = new CodeMap(memory);
+    newRows = memory.ints(RowBatch.ROWS_MAX);
+    newValues = new BytesVector(DataType.BINARY, memory);
   }
 
   /** Appends rows like {@link OutputColumn#append}. The vector must be resolved. */
   void append(BytesVector text, int from, int to, int rows) {
-    boolean coded = text.dictionary != null;
-    if (coded && !text.dictionary.equals(source)) {
-      source = text.dictionary;
-      Arrays.fill(indexOfCode, 0, source.size(), ABSENT);
+    inUse = true;
+    int newCount = assignIndices(text, from, to);
+    indices.append(scratch, from, to, rows);
+    if (newCount > 0) {
+      newValues.gather(text, newRows, newCount);
+      values.append(newValues, 0, newCount, valueCount);
+      valueCount += newCount;
     }
+  }
+
+  /** Writes each row's index to {@link #scratch}, and returns the number of {@link #newRows}. */
+  private int assignIndices(BytesVector text, int from, int to) {
+    boolean coded = text.dictionary != null;
+    int[] knownIndices = coded ? indexByCode.valuesFor(text.dictionary) : null;
+    int newCount = 0;
     scratch.reset(to);
     for (int row = from; row < to; row++) {
       if (text.isNull(row)) {
         scratch.markNull(row);
         continue;
       }
-      int index = coded ? indexOfCode[(int) text.codes[row]] : ABSENT;
-      if (index == ABSENT) {
-        index = valueCount++;
-        values.append(text, row, row + 1, index);
+      int index = coded ? knownIndices[(int) text.codes[row]] : CodeMap.ABSENT;
+      if (index == CodeMap.ABSENT) {
+        index = valueCount + newCount;
+        newRows[newCount++] = row;
         if (coded) {
-          indexOfCode[(int) text.codes[row]] = index;
+          knownIndices[(int) text.codes[row]] = index;
         }
       }
       scratch.values[row] = index;
       decodedBytes += text.lengths[row];
     }
-    indices.append(scratch, from, to, rows);
+    return newCount;
   }
 
   /** Returns whether the pending batch uses this encoding. Its first rows decide. */
   boolean isInUse() {
-    return source != null;
+    return inUse;
   }
 
   /** Returns the size of the strings without the encoding, which a client may have to allocate. */
@@ -85,7 +98,8 @@ final class DictionaryIndices {
   /** Clears the indices. The owner of the values clears them. */
   void clear() {
     indices.clear();
-    source = null;
+    indexByCode.clear();
+    inUse = false;
     valueCount = 0;
     decodedBytes = 0;
   }

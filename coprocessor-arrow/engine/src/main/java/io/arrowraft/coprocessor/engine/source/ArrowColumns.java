@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.engine.source;
 
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.Dictionary;
 import io.arrowraft.coprocessor.engine.vector.DoubleVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
@@ -16,6 +17,11 @@ import org.apache.arrow.vector.FieldVector;
 
 /** Copies the scalar columns of a plan's Arrow result into vectors. */
 public final class ArrowColumns {
+  /**
+   * A dictionary is copied with each batch, so it is kept only if its entries repeat this often.
+   */
+  private static final int ROWS_PER_ENTRY_MIN = 2;
+
   private ArrowColumns() {}
 
   /**
@@ -27,15 +33,11 @@ public final class ArrowColumns {
       FieldVector source, FieldVector dictionary, int from, int count, Vector target) {
     target.reset(count);
     if (dictionary != null) {
-      ShortBuffer indices = values(source, from, count).asShortBuffer();
-      ByteBuffer bytes = bytes(dictionary.getDataBuffer());
-      IntBuffer offsets = bytes(dictionary.getOffsetBuffer()).asIntBuffer();
-      for (int row = 0; row < count; row++) {
-        if (!source.isNull(from + row)) {
-          int index = Short.toUnsignedInt(indices.get(row));
-          ((BytesVector) target)
-              .set(row, bytes, offsets.get(index), offsets.get(index + 1) - offsets.get(index));
-        }
+      BytesVector text = (BytesVector) target;
+      if (dictionary.getValueCount() <= count / ROWS_PER_ENTRY_MIN) {
+        copyEncoded(source, dictionary, from, count, text);
+      } else {
+        copyDecoded(source, dictionary, from, count, text);
       }
     } else if (target instanceof BytesVector text) {
       copyStrings(source, from, count, text);
@@ -57,6 +59,37 @@ public final class ArrowColumns {
         if (source.isNull(from + row)) {
           target.markNull(row);
         }
+      }
+    }
+  }
+
+  private static void copyEncoded(
+      FieldVector source, FieldVector dictionary, int from, int count, BytesVector target) {
+    int nullCode = dictionary.getValueCount();
+    BytesVector entries = target.resetBatchEntries(nullCode + 1);
+    if (nullCode > 0) {
+      copyStrings(dictionary, 0, nullCode, entries);
+    }
+    entries.markNull(nullCode);
+    target.useDictionary(new Dictionary(entries, nullCode + 1));
+    ShortBuffer indices = values(source, from, count).asShortBuffer();
+    boolean hasNulls = source.getNullCount() > 0;
+    for (int row = 0; row < count; row++) {
+      target.codes[row] =
+          hasNulls && source.isNull(from + row) ? nullCode : Short.toUnsignedInt(indices.get(row));
+    }
+    target.resolve(count);
+  }
+
+  private static void copyDecoded(
+      FieldVector source, FieldVector dictionary, int from, int count, BytesVector target) {
+    ShortBuffer indices = values(source, from, count).asShortBuffer();
+    ByteBuffer bytes = bytes(dictionary.getDataBuffer());
+    IntBuffer offsets = bytes(dictionary.getOffsetBuffer()).asIntBuffer();
+    for (int row = 0; row < count; row++) {
+      if (!source.isNull(from + row)) {
+        int index = Short.toUnsignedInt(indices.get(row));
+        target.set(row, bytes, offsets.get(index), offsets.get(index + 1) - offsets.get(index));
       }
     }
   }

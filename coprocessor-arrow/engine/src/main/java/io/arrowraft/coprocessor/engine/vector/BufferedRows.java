@@ -3,7 +3,6 @@ package io.arrowraft.coprocessor.engine.vector;
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
-import io.arrowraft.coprocessor.plan.KeyHash;
 import io.arrowraft.table.DataType;
 import java.util.List;
 
@@ -69,35 +68,20 @@ public final class BufferedRows {
   }
 
   private void useDictionary(BytesVector text, WorkMeter meter) {
-    BytesVector entries = new BytesVector(text.type, memory);
-    int[] slots = memory.ints(2 * RowBatch.ROWS_MAX); // each holds a code plus one
+    DistinctStrings distinct = new DistinctStrings(text.type, /* capacity= */ 0, memory, meter);
     long[] codes = memory.longs(text.starts.length);
-    int size = 0;
     int row = 0;
-    for (; row < count && size < RowBatch.ROWS_MAX; row++) {
-      int slot = (int) KeyHash.of(text.hashAt(row)) & (slots.length - 1);
-      meter.charge(text.stepsToCompare(row));
-      while (slots[slot] != 0
-          && (entries.isNull(slots[slot] - 1) != text.isNull(row)
-              || entries.compareValue(slots[slot] - 1, text, row) != 0)) {
-        meter.charge(text.stepsToCompare(row));
-        slot = (slot + 1) & (slots.length - 1);
-      }
-      if (slots[slot] == 0) {
-        entries.reserve(size + 1);
-        entries.copyRow(size, text, row);
-        slots[slot] = ++size;
-      }
-      codes[row] = slots[slot] - 1L;
+    for (; row < count && distinct.size() < RowBatch.ROWS_MAX; row++) {
+      codes[row] = distinct.idOf(text, row);
     }
-    memory.release((long) Integer.BYTES * slots.length);
+    Dictionary dictionary = distinct.finish();
     if (row < count) {
       memory.release((long) Long.BYTES * codes.length);
-      entries.free();
+      dictionary.entries().free();
       return;
     }
     text.codes = codes;
-    text.useDictionary(new Dictionary(entries, size));
+    text.useDictionary(dictionary);
     text.resolve(count);
   }
 }

@@ -1,7 +1,6 @@
 package io.arrowraft.coprocessor.engine.vector;
 
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
-import io.arrowraft.coprocessor.plan.KeyHash;
 import io.arrowraft.table.DataType;
 import java.nio.ByteBuffer;
 
@@ -10,8 +9,8 @@ import java.nio.ByteBuffer;
  * is a byte range in {@link #data}, which is either the vector's own buffer or a buffer borrowed
  * from the row source and valid until the next fill.
  *
- * <p>A scan may produce {@link Dictionary} codes instead. In that case NULLs are marked, but the
- * byte ranges are valid only after {@link #resolve}. Evaluators always return resolved vectors.
+ * <p>An <em>encoded</em> vector also has a {@link Dictionary} and a code for each row. A scan
+ * produces only the codes and the NULL marks, and the byte ranges are valid after {@link #resolve}.
  */
 public final class BytesVector extends Vector {
   /**
@@ -34,6 +33,9 @@ public final class BytesVector extends Vector {
   public long[] codes = new long[0];
   private boolean resolved = true;
 
+  /** Created by {@link #resetBatchEntries}. */
+  private BytesVector batchEntries;
+
   public BytesVector(DataType type, HeapAllocator memory) {
     super(type, memory);
   }
@@ -47,6 +49,9 @@ public final class BytesVector extends Vector {
   @Override
   public void free() {
     super.free();
+    if (batchEntries != null) {
+      batchEntries.free();
+    }
     codes = memory.resize(codes, 0);
     own = memory.resize(own, 0, 0);
     data = own;
@@ -69,6 +74,14 @@ public final class BytesVector extends Vector {
     lengths[row] = 0;
   }
 
+  @Override
+  public void clearNullValues(int count) {
+    // The code of a NULL already refers to an empty entry.
+    if (dictionary == null) {
+      super.clearNullValues(count);
+    }
+  }
+
   /** Points the vector at an external buffer until the next reset. */
   public void borrow(ByteBuffer buffer) {
     data = buffer;
@@ -82,6 +95,28 @@ public final class BytesVector extends Vector {
     dictionary = used;
     data = used.entries().data;
     resolved = false;
+  }
+
+  /** Replaces the contents with entries of a dictionary. The result is encoded and resolved. */
+  public void gatherEntries(Dictionary source, int[] entryCodes, int count) {
+    gather(source.entries(), entryCodes, count);
+    useDictionary(source);
+    for (int i = 0; i < count; i++) {
+      codes[i] = entryCodes[i];
+    }
+    resolved = true;
+  }
+
+  /**
+   * Returns an empty vector for the entries of a dictionary that only this vector's next batch
+   * uses.
+   */
+  public BytesVector resetBatchEntries(int count) {
+    if (batchEntries == null) {
+      batchEntries = new BytesVector(type, memory);
+    }
+    batchEntries.reset(count);
+    return batchEntries;
   }
 
   /** Resolves dictionary codes to byte ranges. */
@@ -259,43 +294,12 @@ public final class BytesVector extends Vector {
 
   /** Compares two values as unsigned bytes, which orders UTF-8 strings by code point. */
   public static int compare(BytesVector a, int i, BytesVector b, int j) {
-    return compare(a.data, a.starts[i], a.lengths[i], b.data, b.starts[j], b.lengths[j]);
-  }
-
-  public static int compare(
-      ByteBuffer a, int aStart, int aLength, ByteBuffer b, int bStart, int bLength) {
-    int common = Math.min(aLength, bLength);
-    for (int k = 0; k < common; k++) {
-      int difference = (a.get(aStart + k) & 0xFF) - (b.get(bStart + k) & 0xFF);
-      if (difference != 0) {
-        return difference;
-      }
-    }
-    return aLength - bLength;
-  }
-
-  /**
-   * Returns whether two ranges of {@code length} bytes are equal. The buffers must have the same
-   * byte order.
-   */
-  public static boolean same(ByteBuffer a, int aStart, ByteBuffer b, int bStart, int length) {
-    int k = 0;
-    for (; k + Long.BYTES <= length; k += Long.BYTES) {
-      if (a.getLong(aStart + k) != b.getLong(bStart + k)) {
-        return false;
-      }
-    }
-    for (; k < length; k++) {
-      if (a.get(aStart + k) != b.get(bStart + k)) {
-        return false;
-      }
-    }
-    return true;
+    return ByteRanges.compare(a.data, a.starts[i], a.lengths[i], b.data, b.starts[j], b.lengths[j]);
   }
 
   @Override
   public long hashAt(int row) {
-    return KeyHash.of(data, starts[row], lengths[row]);
+    return ByteRanges.hash(data, starts[row], lengths[row]);
   }
 
   @Override

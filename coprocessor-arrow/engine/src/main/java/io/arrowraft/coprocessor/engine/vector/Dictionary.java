@@ -1,11 +1,33 @@
 package io.arrowraft.coprocessor.engine.vector;
 
 /**
- * The distinct values of a string column, including NULL if it occurs. A value's code is its row in
- * {@code entries}, which is never modified. Two dictionaries are equal if they share the same
- * vector.
+ * The strings to which the codes of a {@link BytesVector} refer. A code is a row of {@link
+ * #entries}, and the code of a NULL refers to a NULL entry.
  *
- * @param size the number of entries; at most {@link RowBatch#ROWS_MAX}, so that an expression can
- *     evaluate all entries as one batch
+ * <p>Entries may be added between two batches, but a code never changes its meaning. Whatever is
+ * computed from an entry can therefore be cached for as long as the vectors have the same instance;
+ * see {@link CodeMap}. Entries need not be distinct: {@code LOWER} turns (a, A) into (a, a).
  */
-public record Dictionary(BytesVector entries, int size) {}
+public final class Dictionary {
+  private final BytesVector entries;
+  private int size;
+
+  /** Creates a dictionary of the first {@code size} rows of a vector that is not encoded. */
+  public Dictionary(BytesVector entries, int size) {
+    this.entries = entries;
+    this.size = size;
+  }
+
+  public BytesVector entries() {
+    return entries;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  /** Includes the rows that the dictionary's creator has appended to {@link #entries}. */
+  public void growTo(int largerSize) {
+    size = largerSize;
+  }
+}

@@ -50,6 +50,18 @@ public final class LongVector extends Vector {
     }
   }
 
+  @Override
+  public void clearNullValues(int count) {
+    if (wide) {
+      super.clearNullValues(count);
+      return;
+    }
+    // Every row is written, because the CPU cannot predict which rows are NULL.
+    for (int row = 0; row < count; row++) {
+      values[row] &= nulls[row] ? 0 : -1;
+    }
+  }
+
   /** Makes all values 128 bits wide. */
   public void widen() {
     if (wide) {

@@ -104,6 +104,15 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
   /** Sets the value of a NULL or failed row to zero or empty. */
   public abstract void clearValue(int row);
 
+  /** Calls {@link #clearValue} for the NULLs among the first {@code count} rows. */
+  public void clearNullValues(int count) {
+    for (int row = 0; row < count; row++) {
+      if (nulls[row]) {
+        clearValue(row);
+      }
+    }
+  }
+
   /** Copies row {@code from} of a vector of the same type, including its NULL or error mark. */
   public final void copyRow(int row, Vector source, int from) {
     addWarnings(row, source, from);
@@ -217,6 +226,10 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     }
     warnings[row] = warnings[row] == null ? added : new RowWarnings.Both(warnings[row], added);
     hasWarnings = true;
+  }
+
+  public final boolean hasErrorsOrWarnings() {
+    return hasErrors || hasWarnings;
   }
 
   /** Returns the ordinal of the row's error plus one, or 0 if the row has no error. */

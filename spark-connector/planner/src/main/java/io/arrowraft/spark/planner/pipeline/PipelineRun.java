@@ -1,7 +1,10 @@
 package io.arrowraft.spark.planner.pipeline;
 
 import io.arrowraft.coprocessor.engine.vector.BufferedRows;
+import io.arrowraft.coprocessor.engine.vector.BytesVector;
+import io.arrowraft.coprocessor.engine.vector.LongVector;
 import io.arrowraft.coprocessor.engine.vector.Vector;
+import io.arrowraft.coprocessor.plan.KeyHash;
 import io.arrowraft.spark.planner.pushdown.JoinKeys;
 import io.arrowraft.spark.planner.scan.PipelineInput;
 import io.arrowraft.spark.planner.scan.TikvScan;
@@ -93,12 +96,18 @@ public final class PipelineRun {
   private static JoinKeys keysOf(Vector column, int count, Pipeline.Target target) {
     TableSchema table = target.scan().schema();
     IntStream present = IntStream.range(0, count).filter(row -> !column.isNull(row));
-    // The unmixed hash of an integer or a string is its representation in a key set.
     return count <= LISTED_ROWS_MAX
         ? JoinKeys.of(
             table,
             target.position(),
             present.mapToObj(row -> VectorValues.get(column, row)).toList())
-        : JoinKeys.of(table, target.position(), present.mapToLong(column::hashAt));
+        : JoinKeys.of(table, target.position(), present.mapToLong(row -> keyAt(column, row)));
+  }
+
+  /** Returns the representation of a value in a key set. */
+  private static long keyAt(Vector column, int row) {
+    return column instanceof BytesVector text
+        ? KeyHash.of(text.data, text.starts[row], text.lengths[row])
+        : ((LongVector) column).values[row];
   }
 }
