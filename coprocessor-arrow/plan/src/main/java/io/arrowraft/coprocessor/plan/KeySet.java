@@ -13,11 +13,11 @@ import java.util.List;
  * side. It has no false negatives but may have false positives, so the join must still compare
  * keys.
  *
- * <p>A key is a long: an integer, a number of days or microseconds, an unscaled decimal, or the
- * {@link KeyHash} of a string. Dense keys are stored as an exact bitmap; for example, 70, 71 and 74
- * become {@code min=70, max=74, 10011}. Sparse keys are stored as a Bloom filter that sets four
- * bits within one word (Lang et al., VLDB 2019). In both forms, a lookup reads one word directly
- * from the bytes received with the plan:
+ * <p>A key is a long: an integer, a number of days or microseconds, the lower 64 bits of an
+ * unscaled decimal, or the {@link KeyHash} of a string. Dense keys are stored as an exact bitmap;
+ * for example, 70, 71 and 74 become {@code min=70, max=74, 10011}. Sparse keys are stored as a
+ * Bloom filter that sets four bits within one word (Lang et al., VLDB 2019). In both forms, a
+ * lookup reads one word directly from the bytes received with the plan:
  *
  * <pre>form | min | max | word ...     (64 bits each, little endian)</pre>
  */
@@ -37,7 +37,10 @@ public final class KeySet {
   private static final int SMALL_BITMAP_WORDS = 1 << 12;
 
   private static final int BLOOM_KEYS_PER_WORD = 4;
-  private static final int LONG_DIGITS = 18;
+
+  /** The digits of BIGINT UNSIGNED. Its values all differ in their lower 64 bits. */
+  private static final int DECIMAL_DIGITS_MAX = 20;
+
   private static final long BITMAP = 1;
   private static final long BLOOM = 2;
   private static final int HEADER_BYTES = 3 * Long.BYTES;
@@ -66,7 +69,7 @@ public final class KeySet {
     return switch (type.kind()) {
       case TINYINT, SMALLINT, INTEGER, BIGINT, DATE, TIMESTAMP, TIMESTAMP_NTZ, STRING, BINARY ->
           true;
-      case DECIMAL -> ((DataType.Decimal) type).precision() <= LONG_DIGITS;
+      case DECIMAL -> ((DataType.Decimal) type).precision() <= DECIMAL_DIGITS_MAX;
       case BOOLEAN, FLOAT, DOUBLE, JSON -> false;
       case ARRAY, MAP, STRUCT, VARIANT -> false;
     };

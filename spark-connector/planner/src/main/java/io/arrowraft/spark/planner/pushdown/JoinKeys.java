@@ -95,7 +95,9 @@ public final class JoinKeys {
       return number.longValue();
     }
     if (value instanceof Decimal decimal) {
-      return decimal.toUnscaledLong();
+      return decimal.precision() <= Decimal.MAX_LONG_DIGITS()
+          ? decimal.toUnscaledLong()
+          : decimal.toJavaBigDecimal().unscaledValue().longValue();
     }
     return KeyHash.of(value instanceof UTF8String text ? text.getBytes() : (byte[]) value);
   }

@@ -9,9 +9,11 @@ import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.row.TableKeys;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.apache.spark.sql.types.Decimal;
 import org.junit.jupiter.api.Test;
 
 class JoinKeysTest {
@@ -41,6 +43,24 @@ class JoinKeysTest {
 
     assertThat(keys.size()).isEqualTo(2);
     assertThat(TikvKeyRanges.of(LINES, keys.conditions())).hasSize(2);
+  }
+
+  @Test
+  void filtersByUnsignedKeysBeyondTheRangeOfALong() {
+    TableSchema users =
+        TableSchema.builder(2, TableName.parse("a.users"))
+            .required("id", DataType.BIGINT_UNSIGNED)
+            .primaryKey("id")
+            .build();
+    List<Object> ids =
+        List.of(
+            Decimal.apply(7L, 20, 0), Decimal.apply(new BigDecimal("18446744073709551615"), 20, 0));
+
+    JoinKeys keys = JoinKeys.of(users, 0, ids);
+
+    KeySet set = KeySet.of((Expression.Call) keys.conditions().get(0));
+    assertThat(LongStream.range(-50, 50).filter(set::mightContain)).containsExactly(-1L, 7L);
+    assertThat(TikvKeyRanges.of(users, keys.conditions())).hasSize(2);
   }
 
   private static byte[] key(int id, int line) {
