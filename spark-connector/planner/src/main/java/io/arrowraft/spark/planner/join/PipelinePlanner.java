@@ -2,6 +2,7 @@ package io.arrowraft.spark.planner.join;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.optimizer.PartialAggregate;
+import io.arrowraft.spark.planner.optimizer.SortKeyGrouping;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
 import io.arrowraft.spark.planner.pipeline.PipelineScan;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
@@ -115,7 +116,7 @@ public final class PipelinePlanner {
     } else if (node instanceof Join join) {
       return join(join);
     } else if (node instanceof Aggregate aggregate) {
-      return aggregate(aggregate);
+      return aggregate(SortKeyGrouping.inline(aggregate));
     } else if (node instanceof Sort sort && sort.global()) {
       return sort(sort, RowLimit.NONE);
     }

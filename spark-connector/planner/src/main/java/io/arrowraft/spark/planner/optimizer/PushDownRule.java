@@ -73,7 +73,8 @@ public final class PushDownRule extends Rule<LogicalPlan> {
           .map(input -> withChild(node, explained(expand, input, "aggregation", why)))
           .orElse(node);
     }
-    if (node instanceof Aggregate aggregate) {
+    if (node instanceof Aggregate original) {
+      Aggregate aggregate = SortKeyGrouping.inline(original);
       return ScanInput.of(aggregate.child())
           .map(input -> aggregated(aggregate, input))
           .orElse(node);

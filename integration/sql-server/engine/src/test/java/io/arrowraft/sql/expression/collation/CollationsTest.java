@@ -86,6 +86,23 @@ class CollationsTest {
   }
 
   @Test
+  void partialAggregationGroupsCollatedStringsByTheirBytes() {
+    sql.run(
+        "CREATE TABLE t (id BIGINT UNSIGNED PRIMARY KEY, a VARCHAR(9))",
+        "INSERT INTO t VALUES (1, 'x'), (2, 'X'), (3, 'y'), (4, 'x')",
+        "SET arrowraft_route = 'coprocessor'");
+
+    for (String query :
+        List.of(
+            "SELECT a, count(*) FROM t GROUP BY a HAVING count(*) > 1",
+            "SELECT coalesce(a, 'none') b, count(*) FROM t GROUP BY b HAVING count(*) > 1",
+            "SELECT u.a, count(*) FROM t JOIN t u ON t.id = u.id GROUP BY u.a HAVING count(*) > 1")) {
+      assertThat(sql.rows(query)).as(query).containsExactly("X|3");
+      assertThat(plan(query)).contains("COUNT(*)").doesNotContainIgnoringCase("MIN(", "SORT_KEY(");
+    }
+  }
+
+  @Test
   void columnsInheritFromTheirTableAndDatabase() {
     sql.run(
         "CREATE TABLE a (s TEXT, t TEXT CHARACTER SET utf8, u TEXT COLLATE utf8mb4_0900_bin)",
