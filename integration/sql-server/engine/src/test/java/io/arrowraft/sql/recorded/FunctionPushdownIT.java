@@ -87,6 +87,16 @@ class FunctionPushdownIT {
   }
 
   @Test
+  void storesNumberTheMembersOfEnumsAndSets() {
+    session.run(
+        "SET arrowraft_route = 'local'",
+        "CREATE TABLE m (id INT PRIMARY KEY, e ENUM('b', 'a,c'), f SET('x', 'y'))",
+        "INSERT INTO m VALUES (1, 'a,c', 'x,y'), (2, 'b', ''), (3, NULL, NULL)");
+
+    checkPushed("SELECT SUM(e + 0), SUM(f + 0), SUM(FIND_IN_SET('Y', f)) FROM m");
+  }
+
+  @Test
   void conditionsThatCanFailArePushedBehindTheirGuards() {
     checkPushed("SELECT id FROM t WHERE JSON_VALID(num) AND JSON_DEPTH(num) = 1");
     checkPushed("SELECT id FROM t WHERE LENGTH(s) = 0 AND big * big > 1");

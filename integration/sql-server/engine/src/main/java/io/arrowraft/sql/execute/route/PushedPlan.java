@@ -89,9 +89,7 @@ record PushedPlan(LogicalPlan plan) {
    * @param optimized an optimized plan with literals and connector tables
    */
   static PushedPlan of(LogicalPlan optimized) {
-    return new PushedPlan(
-        PipelinePlanner.vectorize(
-            repeat(INTO_SCANS, LikeRules.showAll().apply(withScans(optimized)))));
+    return new PushedPlan(PipelinePlanner.vectorize(repeat(INTO_SCANS, withScans(optimized))));
   }
 
   private static LogicalPlan withScans(LogicalPlan plan) {

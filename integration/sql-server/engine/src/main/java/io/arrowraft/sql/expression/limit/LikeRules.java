@@ -12,8 +12,8 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.rules.Rule;
 
 /**
- * Shows {@code LIKE} to the rules that push it to the stores, whose matcher is safe, and hides it
- * from Catalyst, whose matcher backtracks.
+ * Lets Catalyst simplify the harmless patterns of {@code LIKE}, and keeps it from evaluating
+ * patterns, because its matcher backtracks.
  */
 public final class LikeRules {
   private static final int HARMLESS_LENGTH_MAX = 256;
@@ -41,18 +41,6 @@ public final class LikeRules {
   public static Rule<LogicalPlan> showHarmless() {
     return rule(
         node -> node instanceof BoundedCall call && isHarmless(call.inner()) ? call.inner() : node);
-  }
-
-  /** Returns a rule that unwraps all literal patterns. Constant folding must not follow it. */
-  public static Rule<LogicalPlan> showAll() {
-    return rule(
-        node ->
-            node instanceof BoundedCall call
-                    && call.inner() instanceof Like like
-                    && like.right() instanceof Literal
-                    && !like.left().foldable()
-                ? like
-                : node);
   }
 
   /** Returns a rule that wraps the patterns that were not pushed down. */

@@ -170,7 +170,6 @@ public final class SparkRoute implements AutoCloseable {
             FOR_LARGE_VALUES.forEach(session.conf()::set);
           }
           ExperimentalMethods methods = session.experimental();
-          methods.extraOptimizations_$eq(Trees.seq(List.of(LikeRules.showAll())));
           FinalRules.addTo(session);
           List<Rule<LogicalPlan>> rules = new ArrayList<>(Trees.list(methods.extraOptimizations()));
           rules.add(LikeRules.hide());
