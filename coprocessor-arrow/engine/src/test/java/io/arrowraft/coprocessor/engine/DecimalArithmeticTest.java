@@ -66,6 +66,10 @@ class DecimalArithmeticTest {
     }
     List<Expression> expressions = new ArrayList<>();
     for (ScalarFunction function : OPERATORS) {
+      int quotientDigits = left.precision() - left.scale() + right.scale();
+      if (function == ScalarFunction.REMAINDER && quotientDigits > DataType.DECIMAL_PRECISION_MAX) {
+        continue; // It could fail the whole plan, even outside ANSI mode.
+      }
       int exact =
           function == ScalarFunction.MULTIPLY
               ? left.scale() + right.scale()

@@ -93,7 +93,7 @@ class CoprocessorRouteIT {
               "doc->>'%s'",
               "doc->'%s'", "JSON_VALUE(doc, '%s')", "doc->'%s' = 7", "doc->>'%s' + 1")) {
         String value = form.formatted(path);
-        assertReadsOnlyPath("SELECT %s FROM documents ORDER BY id".formatted(value));
+        assertReadsOnlyPath("SELECT concat(%s) FROM documents ORDER BY id".formatted(value));
         assertReadsOnlyPath(
             "SELECT count(*) FROM documents GROUP BY %s ORDER BY 1".formatted(value));
       }
