@@ -77,7 +77,8 @@ final class RandomQueries {
                   """
                   <LONG> - <LONG>; CAST(<INT> AS BIGINT) * <INT>; <LONG> ^ <LONG>; floor(<DOUBLE>)
                   ceil(<DOUBLE>); crc32(<TEXT>); CAST(<WIDE> AS BIGINT); width_bucket(<DOUBLE>, -5, 5, 9)
-                  <LONG> div <INT>; CAST(<DOUBLE> AS BIGINT); CAST(<BOOL> AS BIGINT); round(<LONG>, -2)
+                  <LONG> div nullif(<INT> & 6, 0); CAST(atan(nanvl(<DOUBLE>, 0D)) * 99 AS BIGINT)
+                  CAST(<BOOL> AS BIGINT); round(<LONG> % 1000, -2)
                   unix_timestamp(<TIME>); timestampdiff(HOUR, <TIME>, <TIME>); timestampdiff(MONTH, <TIME>, <TIME>)
                   """),
               forms(
