@@ -44,7 +44,8 @@ public enum EvaluationError {
   SYNTAX(44, "an argument has a syntax error"),
   TRUNCATED_VALUE(45, "a value was truncated"),
   UNSUPPORTED(46, "an argument is not supported"),
-  VALUE_TOO_LONG(47, "a value is too long");
+  VALUE_TOO_LONG(47, "a value is too long"),
+  DATA_TRUNCATED(61, "a value does not fit its column");
 
   private static final int FIRST_MYSQL_NUMBER = 32;
 

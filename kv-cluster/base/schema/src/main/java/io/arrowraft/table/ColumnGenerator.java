@@ -29,7 +29,8 @@ public sealed interface ColumnGenerator {
 
   /**
    * A default such as {@code current_timestamp()}, which is evaluated for each row that omits the
-   * column. It takes precedence over {@link Column#defaultValue} and cannot refer to columns.
+   * column. It takes precedence over {@link Column#defaultValue} and may refer to columns that are
+   * not generated.
    */
   record Default(RowExpression expression) implements ColumnGenerator {}
 

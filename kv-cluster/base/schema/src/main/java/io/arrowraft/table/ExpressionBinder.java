@@ -30,15 +30,16 @@ public record ExpressionBinder(List<Column> columns) {
     // One level remains for the time zone, and one for the conversion of the result.
     RowExpression bound =
         bind(expression instanceof InTimeZone zoned ? zoned.operand() : expression, 2);
-    if (!ExpressionTypes.canAssign(ExpressionTypes.of(bound), type)) {
+    if (!bound.isOfMySql() && !ExpressionTypes.canAssign(ExpressionTypes.of(bound), type)) {
       throw new SchemaException(
           "The expression %s has type %s, but %s is required."
               .formatted(ExpressionSql.of(bound, columns), ExpressionTypes.of(bound), type));
     }
-    RowExpression result = converted(bound, type);
+    RowExpression converted = converted(bound, type);
+    RowExpression result = bound.isOfMySql() ? bound : converted;
     if (expression instanceof InTimeZone zoned
         && !zoned.zone().normalized().equals(ZoneOffset.UTC)
-        && result.nodes().anyMatch(ExpressionTypes::needsTimeZone)) {
+        && converted.nodes().anyMatch(ExpressionTypes::needsTimeZone)) {
       result = new InTimeZone(result, zoned.zone());
     }
     requireDepth(depthOf(result));
@@ -78,17 +79,23 @@ public record ExpressionBinder(List<Column> columns) {
                   given.operator(),
                   given.arguments().stream().map(each -> bind(each, depth + 1)).toList()));
       List<DataType> parameters = ExpressionTypes.signature(call).parameters();
-      ExpressionConstants.check(call);
+
       return new Call(
           call.operator(),
           IntStream.range(0, parameters.size())
               .mapToObj(i -> converted(call.arguments().get(i), parameters.get(i)))
-              .toList());
+              .toList(),
+          given.resultType());
     }
     if (expression instanceof InTimeZone) {
       throw new SchemaException("A time zone applies to a whole expression. Set it last.");
     }
-    return expression;
+    RowExpression bound = expression.mapOperands(operand -> bind(operand, depth + 1));
+    if (bound instanceof RowExpression.FunctionCall call) {
+      ExpressionTypes.requireKnownCollations(
+          call.name(), call.arguments().stream().map(ExpressionTypes::of).toList());
+    }
+    return bound;
   }
 
   /** Pads the constants with which a CHAR column is compared, because its values are padded. */
@@ -199,17 +206,8 @@ public record ExpressionBinder(List<Column> columns) {
 
   /** Returns a stored expression with column names instead of IDs, for use in another table. */
   public RowExpression unbind(RowExpression expression) {
-    if (expression instanceof Reference reference) {
-      return new Name(target(reference).orElseThrow().names());
-    }
-    if (expression instanceof Conversion cast) {
-      return new Conversion(unbind(cast.operand()), cast.type(), cast.implicit());
-    }
-    if (expression instanceof Call call) {
-      return new Call(call.operator(), call.arguments().stream().map(this::unbind).toList());
-    }
-    return expression instanceof InTimeZone zoned
-        ? new InTimeZone(unbind(zoned.operand()), zoned.zone())
-        : expression;
+    return expression instanceof Reference reference
+        ? new Name(target(reference).orElseThrow().names())
+        : expression.mapOperands(this::unbind);
   }
 }

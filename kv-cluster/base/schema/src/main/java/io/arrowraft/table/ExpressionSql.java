@@ -6,12 +6,13 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Period;
 import java.time.ZoneId;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Formats a {@link RowExpression} as Spark SQL that parses to an equivalent expression. */
+/** Formats a {@link RowExpression} as the text that declared it, or else as Spark SQL. */
 public final class ExpressionSql {
   // Precedence levels, from the lowest.
   private static final int OR = 1;
@@ -23,7 +24,6 @@ public final class ExpressionSql {
   private static final int SIGNED = 7;
   private static final int PRIMARY = 8;
 
-  private static final long DAY_MICROS = 86_400_000_000L;
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
   private static final Pattern KEYWORD =
       Pattern.compile(
@@ -47,23 +47,20 @@ public final class ExpressionSql {
     return new ExpressionSql(columns).text(expression).sql();
   }
 
+  /** Like {@link #of}, but formats the translation of a declared text instead of the text. */
+  public static String ofTranslation(RowExpression expression, List<Column> columns) {
+    return of(withoutText(expression), columns);
+  }
+
+  private static RowExpression withoutText(RowExpression node) {
+    return node instanceof RowExpression.Declared declared
+        ? declared.operand()
+        : node.mapOperands(ExpressionSql::withoutText);
+  }
+
   /** Returns the text with which MySQL's dialect declared an expression, with the current names. */
   public static Optional<String> mysqlText(RowExpression expression, List<Column> columns) {
-    return new ExpressionBinder(columns)
-        .unbind(expression)
-        .nodes()
-        .filter(node -> node instanceof Call call && call.operator() == RowOperator.MYSQL_TEXT)
-        .findFirst()
-        .map(
-            call ->
-                call.operands().stream()
-                    .skip(1)
-                    .map(
-                        part ->
-                            part instanceof RowExpression.Name name
-                                ? backquoted(name.path().get(0))
-                                : ((RowExpression.Constant) part).value().orElseThrow().toString())
-                    .collect(Collectors.joining()));
+    return expression.isOfMySql() ? Optional.of(of(expression, columns)) : Optional.empty();
   }
 
   /** Returns the time zone of a stored expression, or empty if its result depends on none. */
@@ -100,6 +97,12 @@ public final class ExpressionSql {
     if (expression instanceof Conversion cast && !cast.implicit()) {
       return cast(text(cast.operand()).sql(), cast.type());
     }
+    if (expression instanceof RowExpression.Declared declared) {
+      return declaredText(declared);
+    }
+    if (expression instanceof RowExpression.FunctionCall call) {
+      return function(call);
+    }
     return expression instanceof Call call ? call(call) : text(expression.operands().get(0));
   }
 
@@ -119,19 +122,18 @@ public final class ExpressionSql {
           call.arguments().get(0) instanceof Call negated && negated.operator() == RowOperator.EQUAL
               ? infix(negated.arguments().stream().map(this::text).toList(), "<>", PREDICATE)
               : new Text("NOT " + parts.get(0).within(SUM), NOT);
-      case EQUAL, NULL_SAFE_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, LIKE, RLIKE ->
+      case EQUAL, NULL_SAFE_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
           infix(parts, symbol, PREDICATE);
       case IS_NULL, IS_NOT_NULL -> new Text(parts.get(0).within(SUM) + " " + symbol, PREDICATE);
       case IN ->
           new Text(
               parts.get(0).within(SUM) + " IN " + list(parts.subList(1, parts.size())), PREDICATE);
       case ADD, SUBTRACT -> infix(parts, symbol, SUM);
-      case MULTIPLY, DIVIDE, INTEGER_DIVIDE, REMAINDER -> infix(parts, symbol, PRODUCT);
+      case MULTIPLY, DIVIDE, REMAINDER -> infix(parts, symbol, PRODUCT);
       case NEGATE -> new Text("-" + parts.get(0).within(PRIMARY), SIGNED);
-      case ADD_MONTHS, ADD_MICROSECONDS ->
-          new Text(parts.get(0).within(SUM) + " + INTERVAL " + interval(call), SUM);
+
       case CASE -> choice(parts);
-      case MYSQL_TEXT -> parts.get(0);
+
       default -> new Text(symbol + list(parts), PRIMARY);
     };
   }
@@ -154,21 +156,27 @@ public final class ExpressionSql {
     return new Text(sql + " END", PRIMARY);
   }
 
-  private static String interval(Call call) {
-    RowExpression given = call.arguments().get(1);
-    RowExpression amount = given instanceof Conversion widened ? widened.operand() : given;
-    if (!(amount instanceof RowExpression.Constant constant
-        && constant.value().orElse(null) instanceof Number number)) {
-      return "?";
+  private Text declaredText(RowExpression.Declared declared) {
+    StringBuilder sql = new StringBuilder();
+    for (RowExpression part : declared.text()) {
+      if (names.unbind(part) instanceof RowExpression.Name name) {
+        sql.append(declared.isOfMySql() ? backquoted(name.path().get(0)) : text(name).sql());
+      } else {
+        sql.append(((RowExpression.Constant) part).value().orElseThrow());
+      }
     }
-    long count = number.longValue();
-    if (call.operator() == RowOperator.ADD_MONTHS) {
-      return "'" + count + "' MONTH";
-    }
-    // Spark adds an interval in days to a date without converting the date to a timestamp.
-    return count % DAY_MICROS == 0 && !(call.arguments().get(0) instanceof Conversion)
-        ? "'" + count / DAY_MICROS + "' DAY"
-        : "'" + BigDecimal.valueOf(count, 6).stripTrailingZeros().toPlainString() + "' SECOND";
+    return new Text(sql.toString(), OR);
+  }
+
+  /** A function of MySQL keeps its prefix, so that Spark does not take it for its own. */
+  private Text function(RowExpression.FunctionCall call) {
+    RowExpression zone = RowExpression.call(RowOperator.TIME_ZONE);
+    List<Text> parts =
+        call.arguments().stream().filter(each -> !each.equals(zone)).map(this::text).toList();
+    String name = call.name().replace("spark.", "");
+    return name.equals("like") && parts.size() == 2
+        ? infix(parts, "LIKE", PREDICATE)
+        : new Text(name + list(parts), PRIMARY);
   }
 
   private static String quoted(String name) {
@@ -185,6 +193,12 @@ public final class ExpressionSql {
   private static String literal(Object value) {
     if (value instanceof String text) {
       return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
+    }
+    if (value instanceof byte[] bytes) {
+      return "X'" + HexFormat.of().formatHex(bytes) + "'";
+    }
+    if (value instanceof Variant variant) {
+      return "parse_json(" + literal(variant.toJson()) + ")";
     }
     if (value instanceof Period period) {
       return "INTERVAL '" + period.toTotalMonths() + "' MONTH";

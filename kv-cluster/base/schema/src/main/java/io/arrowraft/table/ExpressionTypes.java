@@ -14,22 +14,12 @@ import java.util.stream.Stream;
 
 /** The type rules of {@link RowExpression}s, which are those of Spark SQL in ANSI mode. */
 public final class ExpressionTypes {
-  /**
-   * The nominal type of {@link RowOperator#DECIMAL_OF}. Since all such values share it, comparisons
-   * and choices among them need no conversion, which would round.
-   */
-  public static final DataType UNBOUNDED_DECIMAL = DataType.decimal(38, 18);
 
   /** The scale that a decimal result keeps when its precision exceeds the maximum. */
   private static final int SCALE_KEPT = 6;
 
-  private static final Set<RowOperator> IGNORING_COLLATION =
-      Set.of(
-          RowOperator.IS_NULL,
-          RowOperator.IS_NOT_NULL,
-          RowOperator.LENGTH,
-          RowOperator.OCTET_LENGTH,
-          RowOperator.MYSQL_TEXT);
+  private static final Set<String> IGNORING_COLLATION =
+      Set.of("IS NULL", "IS NOT NULL", "char_length", "octet_length");
 
   private ExpressionTypes() {}
 
@@ -48,7 +38,13 @@ public final class ExpressionTypes {
       return conversion.type();
     }
     if (expression instanceof RowExpression.Call call) {
-      return signature(call).result();
+      return call.resultType().orElseGet(() -> signature(call).result());
+    }
+    if (expression instanceof RowExpression.FunctionCall call) {
+      return call.type();
+    }
+    if (expression instanceof RowExpression.Declared declared) {
+      return of(declared.operand());
     }
     if (expression instanceof RowExpression.InTimeZone zoned) {
       return of(zoned.operand());
@@ -103,12 +99,7 @@ public final class ExpressionTypes {
     if (!operator.acceptsArgumentCount(given.size())) {
       throw mismatch(operator, given);
     }
-    if (given.stream().anyMatch(TextType.class::isInstance)
-        && !IGNORING_COLLATION.contains(operator)) {
-      throw new SchemaException(
-          "%s does not accept collated strings in a stored expression, but has arguments of the types %s. Only Spark can evaluate this collation. Convert them with CAST(... AS STRING COLLATE UTF8_BINARY)."
-              .formatted(operator, given));
-    }
+    requireKnownCollations(operator.sql(), given);
     Signature signature =
         operator.types().isEmpty() ? derived(call, given) : fixed(operator.types(), given.size());
     for (int i = 0; i < given.size(); i++) {
@@ -117,6 +108,15 @@ public final class ExpressionTypes {
       }
     }
     return signature;
+  }
+
+  static void requireKnownCollations(String operator, List<DataType> given) {
+    if (given.stream().anyMatch(TextType.class::isInstance)
+        && !IGNORING_COLLATION.contains(operator)) {
+      throw new SchemaException(
+          "%s does not accept collated strings in a stored expression, but has arguments of the types %s. Only Spark can evaluate this collation. Convert them with CAST(... AS STRING COLLATE UTF8_BINARY)."
+              .formatted(operator, given));
+    }
   }
 
   private static Signature fixed(List<DataType> types, int count) {
@@ -130,53 +130,21 @@ public final class ExpressionTypes {
   private static Signature derived(RowExpression.Call call, List<DataType> given) {
     RowOperator operator = call.operator();
     DataType first = given.get(0);
-    DataType bytes = first.kind() == Kind.BINARY ? first : DataType.STRING;
-    DataType time = first.kind() == Kind.TIMESTAMP_NTZ ? first : DataType.TIMESTAMP;
+
     return switch (operator) {
       case IS_NULL, IS_NOT_NULL -> new Signature(given, DataType.BOOLEAN);
       case CASE -> choice(given);
-      case COALESCE, GREATEST, LEAST ->
-          fixed(Collections.nCopies(2, common(operator, given)), given.size());
+      case COALESCE -> fixed(Collections.nCopies(2, common(operator, given)), given.size());
       case ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER -> arithmetic(operator, given);
-      case NEGATE, ABS -> new Signature(given, numeric(operator, first));
-      case ROUND ->
-          new Signature(
-              List.of(numeric(operator, first), DataType.INTEGER),
-              first instanceof Decimal decimal
-                  ? rounded(decimal, ExpressionConstants.scale(call))
-                  : first);
-      case FLOOR, CEIL ->
-          first instanceof Decimal decimal
-              ? new Signature(given, decimal.scale() == 0 ? decimal : rounded(decimal, 0))
-              : new Signature(
-                  List.of(first.isInteger() ? DataType.BIGINT : DataType.DOUBLE), DataType.BIGINT);
-      case DECIMAL_OF, DECIMAL_ROUND ->
-          new Signature(List.of(numeric(operator, first), DataType.INTEGER), UNBOUNDED_DECIMAL);
-      case DECIMAL_ADD, DECIMAL_SUBTRACT, DECIMAL_MULTIPLY, DECIMAL_DIVIDE, DECIMAL_REMAINDER ->
-          fixed(List.of(UNBOUNDED_DECIMAL), 2);
-      case DECIMAL_EXACT ->
-          new Signature(
-              List.of(UNBOUNDED_DECIMAL, DataType.INTEGER),
-              DataType.decimal(DataType.DECIMAL_PRECISION_MAX, ExpressionConstants.scale(call)));
-      case MYSQL_TEXT -> new Signature(given, first);
-      case LENGTH, OCTET_LENGTH -> new Signature(List.of(bytes), DataType.INTEGER);
-      case MD5, SHA2 -> fixed(List.of(DataType.STRING, bytes, DataType.INTEGER), given.size());
+      case NEGATE -> new Signature(given, numeric(operator, first));
+
       case SIZE -> {
         if (first.kind() != Kind.ARRAY && first.kind() != Kind.MAP) {
           throw mismatch(operator, given);
         }
         yield new Signature(given, DataType.INTEGER);
       }
-      case VARIANT_GET ->
-          new Signature(
-              List.of(DataType.VARIANT, DataType.STRING, DataType.STRING),
-              ExpressionConstants.targetType(call));
-      case HOUR, MINUTE, SECOND -> new Signature(List.of(time), DataType.INTEGER);
-      case ADD_MICROSECONDS -> new Signature(List.of(time, DataType.BIGINT), time);
-      case ADD_MONTHS -> {
-        DataType start = first.kind() == Kind.DATE ? first : time;
-        yield new Signature(List.of(start, DataType.INTEGER), start);
-      }
+
       default -> fixed(List.of(DataType.BOOLEAN, common(operator, given)), given.size());
     };
   }
@@ -224,12 +192,6 @@ public final class ExpressionTypes {
         : DataType.decimal(max, Math.max(max - digits, Math.min(scale, SCALE_KEPT)));
   }
 
-  private static Decimal rounded(Decimal type, int scale) {
-    int kept = Math.max(0, Math.min(scale, type.scale()));
-    int digits = Math.max(digits(type), -scale) + 1;
-    return DataType.decimal(Math.min(DataType.DECIMAL_PRECISION_MAX, digits + kept), kept);
-  }
-
   /** Returns the number of digits before the decimal point. */
   private static int digits(Decimal type) {
     return type.precision() - type.scale();
@@ -257,12 +219,15 @@ public final class ExpressionTypes {
     for (DataType type : types) {
       common = wider(common, type).orElseThrow(() -> mismatch(operator, types));
     }
+    if (operator.isComparison() && !common.isScalar()) {
+      throw mismatch(operator, types);
+    }
     return common;
   }
 
   private static Optional<DataType> wider(DataType left, DataType right) {
     if (left.equals(right)) {
-      return Optional.of(left).filter(DataType::isScalar);
+      return Optional.of(left).filter(type -> !type.isNested());
     }
     if (isTemporal(left) && isTemporal(right)) {
       boolean zoned = left.kind() == Kind.TIMESTAMP || right.kind() == Kind.TIMESTAMP;
@@ -308,7 +273,8 @@ public final class ExpressionTypes {
             && (isTemporal(from) || (isNumberOrBoolean(from) && !from.isFloating())));
   }
 
-  static boolean canCast(DataType from, DataType to) {
+  /** Returns whether a {@link RowExpression.Conversion} supports two types. */
+  public static boolean canCast(DataType from, DataType to) {
     return to.equals(to.valueType())
         && (canAssign(from, to)
             || (isNumberOrBoolean(from) && isNumberOrBoolean(to))
@@ -326,12 +292,12 @@ public final class ExpressionTypes {
       return (of(cast.operand()).kind() == Kind.TIMESTAMP)
           != (cast.type().kind() == Kind.TIMESTAMP);
     }
+    if (node instanceof RowExpression.Declared declared) {
+      return declared.needsTimeZone();
+    }
     return node instanceof RowExpression.Call call
         && switch (call.operator()) {
-          case CURRENT_DATE, LOCAL_TIMESTAMP, DATE_TRUNC, DATE_FORMAT -> true;
-          case VARIANT_GET -> of(call).kind() == Kind.STRING || of(call).kind() == Kind.DATE;
-          case HOUR, MINUTE, SECOND, ADD_MONTHS, ADD_MICROSECONDS ->
-              of(call.arguments().get(0)).kind() == Kind.TIMESTAMP;
+          case CURRENT_DATE, LOCAL_TIMESTAMP, TIME_ZONE -> true;
           default -> false;
         };
   }

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 /** Binds and validates the column generators and the constraints of a table. */
 public record SchemaExpressions(TableName table, List<Column> columns) {
   /**
-   * The types of columns whose default may be an expression. Spark passes such a default to the
-   * writer as a reserved value of the column's type.
+   * The types of columns whose default may be an expression outside MySQL's dialect. Spark passes
+   * such a default to the writer as a reserved value of the column's type.
    */
   private static final List<DataType> DEFAULT_TYPES =
       List.of(
@@ -26,7 +26,9 @@ public record SchemaExpressions(TableName table, List<Column> columns) {
           DataType.TIMESTAMP,
           DataType.TIMESTAMP_NTZ,
           DataType.INTEGER,
-          DataType.BIGINT);
+          DataType.BIGINT,
+          DataType.DOUBLE,
+          DataType.BINARY);
 
   /** Returns the column with its generator in stored form. */
   public Column bind(Column column) {
@@ -94,13 +96,9 @@ public record SchemaExpressions(TableName table, List<Column> columns) {
   private void check(Column column, ColumnGenerator generator) {
     String owner = "column " + column.name();
     if (generator instanceof ColumnGenerator.Default given) {
+      checkInputsOfDefault(column, given.expression());
       require(
-          references(given.expression()).isEmpty(),
-          owner,
-          "has a default that refers to a column. Use a generated column instead");
-      require(
-          (DEFAULT_TYPES.contains(column.type()) || column.type().kind() == DataType.Kind.STRING)
-              && !column.isUnsigned(),
+          given.expression().isOfMySql() || canReserveValue(column),
           owner,
           "has type %s, so its default must be a constant. Other defaults require one of the types %s"
               .formatted(column.declared().sql(), DEFAULT_TYPES));
@@ -123,7 +121,7 @@ public record SchemaExpressions(TableName table, List<Column> columns) {
     }
     RowExpression expression = generator.formula().orElseThrow();
     require(
-        column.type().isScalar(),
+        !column.type().isNested(),
         owner,
         "has type %s and cannot be generated. Generate a column for each field instead"
             .formatted(column.declared().sql()));
@@ -134,6 +132,25 @@ public record SchemaExpressions(TableName table, List<Column> columns) {
           !used.isComputed() || used.id() < column.id(),
           owner,
           "refers to generated column %s, which must be declared before it".formatted(used.name()));
+    }
+  }
+
+  /** Returns whether the type of a column has a value to spare, which can stand for its default. */
+  public static boolean canReserveValue(Column column) {
+    return (DEFAULT_TYPES.contains(column.type()) || column.type().kind() == DataType.Kind.STRING)
+        && !column.isUnsigned();
+  }
+
+  /** Writers apply the defaults in declaration order, before they generate any other value. */
+  private void checkInputsOfDefault(Column column, RowExpression expression) {
+    String owner = "column " + column.name();
+    for (Reference reference : references(expression)) {
+      Column used = SchemaChecks.require(table, owner, columns, reference.columnId());
+      require(
+          used.generator().isEmpty() || (used.hasDefaultExpression() && used.id() < column.id()),
+          owner,
+          "has a default that refers to column %s, whose value is computed later. Use a generated column instead"
+              .formatted(used.name()));
     }
   }
 
@@ -169,7 +186,12 @@ public record SchemaExpressions(TableName table, List<Column> columns) {
           .ifPresent(
               expression ->
                   collectBroken(
-                      "generated column " + column.name(), expression, true, after, dependents));
+                      (column.isComputed() ? "generated column " : "the default of ")
+                          + column.name(),
+                      expression,
+                      true,
+                      after,
+                      dependents));
     }
     if (!dependents.isEmpty()) {
       List<String> reasons = new ArrayList<>();

@@ -184,6 +184,11 @@ public final class Variant {
    * Compares the bytes. The same document can have several encodings, so compare the results of
    * {@link #toJson} to ignore the encoding.
    */
+  /** Returns the size of the metadata and the value. */
+  public int sizeInBytes() {
+    return metadata.length + value.length;
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof Variant that

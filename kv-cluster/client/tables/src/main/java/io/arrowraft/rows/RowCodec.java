@@ -5,6 +5,9 @@ import io.arrowraft.client.data.Row;
 import io.arrowraft.client.error.ErrorCode;
 import io.arrowraft.client.error.InvalidRequestException;
 import io.arrowraft.client.layout.RowColumnLayout;
+import io.arrowraft.function.CanonicalValues;
+import io.arrowraft.function.stored.RowRules;
+import io.arrowraft.function.stored.WriteContext;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
@@ -12,8 +15,6 @@ import io.arrowraft.table.PrimaryKey;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.error.CorruptRowException;
 import io.arrowraft.table.error.ValueException;
-import io.arrowraft.table.evaluation.RowRules;
-import io.arrowraft.table.evaluation.WriteContext;
 import io.arrowraft.table.row.RowReader;
 import io.arrowraft.table.row.RowWriter;
 import io.arrowraft.table.row.TableKeys;
@@ -172,7 +173,8 @@ public final class RowCodec {
 
   private Object valueOf(Row row, int column) {
     if (!isComputable(row, column)) {
-      return given(row, positionIn(row, column), column);
+      Object value = given(row, positionIn(row, column), column);
+      return ColumnValue.DEFAULT.equals(value) ? draft(row)[column] : value;
     }
     Object[] inputs = new Object[schema.columns().size()];
     rules.inputs(column).forEach(input -> inputs[input] = valueOf(row, input));
@@ -214,7 +216,18 @@ public final class RowCodec {
     for (int i = 0; i < values.length; i++) {
       values[i] = given(row, i >= seen ? -1 : sameShape ? i : matchedPositions[i], i);
     }
+    applyDependentDefaults(values);
     return values;
+  }
+
+  /** Evaluates the defaults such as {@code DEFAULT (a + 1)}, which {@link #drafted} has skipped. */
+  private void applyDependentDefaults(Object[] values) {
+    for (int i = 0; i < rules.dependentDefaults().size(); i++) {
+      int column = rules.dependentDefaults().get(i);
+      if (ColumnValue.DEFAULT.equals(values[column])) {
+        values[column] = evaluated(column, values);
+      }
+    }
   }
 
   /** Matches a row's columns to the table's, once for consecutive rows that share a layout. */
@@ -242,7 +255,9 @@ public final class RowCodec {
     Object value = given;
     if (ColumnValue.DEFAULT.equals(value)) {
       if (target.hasDefaultExpression()) {
-        return evaluated(column, null);
+        return rules.dependentDefaults().contains(column)
+            ? value
+            : evaluated(column, new Object[0]);
       }
       value = target.defaultValue().orElse(null);
     }
@@ -272,9 +287,9 @@ public final class RowCodec {
           throw new ValueException(
               "The row has the value %s for generated %s, which is %s. Omit the column or set it to DEFAULT."
                   .formatted(
-                      RowRules.abbreviated(draft[column]),
+                      CanonicalValues.abbreviated(draft[column]),
                       rules.describe(column, draft),
-                      RowRules.abbreviated(computed)));
+                      CanonicalValues.abbreviated(computed)));
         }
         draft[column] = computed;
       }
@@ -361,6 +376,7 @@ public final class RowCodec {
         changed[column] = values[column];
       }
     }
+    applyDependentDefaults(changed);
     applyOnUpdate(values, changed, assigned);
     return complete(inheriting(changed, values));
   }

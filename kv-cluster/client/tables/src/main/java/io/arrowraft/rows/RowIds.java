@@ -2,12 +2,12 @@ package io.arrowraft.rows;
 
 import io.arrowraft.catalog.record.MetaCounter;
 import io.arrowraft.catalog.record.MetaKeys;
+import io.arrowraft.function.stored.WriteContext;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.keys.Timestamp;
 import io.arrowraft.kv.txn.Transactions;
 import io.arrowraft.table.AutoId;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.evaluation.WriteContext;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

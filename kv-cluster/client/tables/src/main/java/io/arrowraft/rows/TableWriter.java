@@ -1,13 +1,13 @@
 package io.arrowraft.rows;
 
 import io.arrowraft.catalog.lease.SchemaFence;
+import io.arrowraft.function.stored.WriteContext;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.KeyChange;
 import io.arrowraft.kv.txn.Savepoint;
 import io.arrowraft.kv.txn.Transactions;
 import io.arrowraft.kv.txn.WritableTransaction;
 import io.arrowraft.table.TableName;
-import io.arrowraft.table.evaluation.WriteContext;
 import io.arrowraft.table.row.IndexEntries;
 import io.arrowraft.table.row.IndexEntry;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * The settings of the session that writes rows.
  *
  * @param now the time for defaults and {@code ON UPDATE}; empty for the start of the transaction
- * @param zone see {@link io.arrowraft.table.evaluation.WriteContext#zone}
+ * @param zone see {@link io.arrowraft.function.stored.WriteContext#zone}
  */
 public record WriteOptions(
     ForeignKeys foreignKeys, Optional<Instant> now, Optional<ZoneId> zone, CascadeGuard guard) {

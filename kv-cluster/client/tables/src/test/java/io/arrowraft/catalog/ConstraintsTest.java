@@ -23,7 +23,6 @@ import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowExpression;
-import io.arrowraft.table.RowOperator;
 import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableName;
@@ -180,7 +179,9 @@ class ConstraintsTest {
                 .required("mail", DataType.STRING)
                 .column("visits", DataType.INTEGER)
                 .generated(
-                    "lower", DataType.STRING, RowExpression.call(RowOperator.LOWER, column("mail")))
+                    "lower",
+                    DataType.STRING,
+                    RowExpression.function("spark.lower", DataType.STRING, column("mail")))
                 .primaryKey("lower"));
 
     edit(table, new RowEdit.Upsert(table.row("Ada", 1, null)));

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.write;
 
+import io.arrowraft.function.stored.RowRules;
 import io.arrowraft.spark.planner.ddl.GeneratedValues;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.options.ConnectorOption;
@@ -9,7 +10,6 @@ import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.codec.TableSchemaCodec;
 import io.arrowraft.table.error.ValueException;
-import io.arrowraft.table.evaluation.RowRules;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;

@@ -305,6 +305,14 @@ public final class Planning {
         analyzed, collated, optimized.plan(), ResultColumns.of(analyzed), relations.tables(), 0);
   }
 
+  /** Applies the collations to a plan of MySQL's dialect that will not be optimized. */
+  public LogicalPlan collated(LogicalPlan resolved) {
+    LogicalPlan unwrapped = PlanTrees.transformExpressions(resolved, ConstantCall::unwrap);
+    return PlanTrees.transformExpressions(
+        CollationRule.apply(unwrapped, context.session().collation()),
+        CollationRule::withoutCollate);
+  }
+
   private LogicalPlan collate(LogicalPlan analyzed, List<Expression> expressions) {
     boolean mysql = text.dialect() == Dialect.MYSQL;
     String ofConstants = mysql ? context.session().collation() : MySqlCollations.BINARY;

@@ -25,12 +25,14 @@ import io.arrowraft.sql.session.EngineContext;
 import io.arrowraft.sql.session.SessionState;
 import io.arrowraft.sql.session.StatementContext;
 import io.micrometer.core.instrument.Counter;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.spark.sql.internal.SQLConf;
 
 /** Plans queries and DML with Catalyst, and caches the plans. Thread-safe. */
@@ -102,6 +104,16 @@ public final class SqlPlanner {
   /** Like {@link #planAsWritten(SqlText, StatementContext)}, with another planner. */
   public QueryPlan planAsWritten(
       SqlText query, StatementPlanner planner, StatementContext context) {
+    return withPlanning(
+        query,
+        context.session().timeZone(),
+        context,
+        planning -> (QueryPlan) planner.plan(query, planning));
+  }
+
+  /** Runs an action with the settings and limits of planning, and without parameters. */
+  public <T> T withPlanning(
+      SqlText query, ZoneId zone, StatementContext context, Function<Planning, T> action) {
     Planning planning =
         new Planning(
             query,
@@ -109,10 +121,8 @@ public final class SqlPlanner {
             new Parameters(List.of(), new BitSet(), context),
             context);
     return SQLConf.withExistingConf(
-        CatalystSetup.planningSettings(context.session().timeZone()),
-        () ->
-            ValueBudget.forPlanning(context)
-                .apply(() -> (QueryPlan) planner.plan(query, planning)));
+        CatalystSetup.planningSettings(zone),
+        () -> ValueBudget.forPlanning(context).apply(() -> action.apply(planning)));
   }
 
   /** Returns the result columns of a statement whose arguments are unknown; none for DML. */

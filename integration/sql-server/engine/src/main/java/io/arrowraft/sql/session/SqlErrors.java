@@ -214,6 +214,9 @@ public final class SqlErrors {
   }
 
   private static SqlError ofValue(ValueException failure) {
+    if (failure.getCause() instanceof EvaluationException ofStoredExpression) {
+      return inMySqlTerms(translate(ofStoredExpression)).error();
+    }
     return switch (failure.reason()) {
       case NULL_NOT_ALLOWED -> SqlError.NULL_NOT_ALLOWED;
       case OUT_OF_RANGE -> SqlError.OUT_OF_RANGE;

@@ -72,10 +72,7 @@ class FunctionPushdownIT {
 
   @Test
   void storesEvaluateEveryCallAsTheServerDoes() throws IOException {
-    lines()
-        .filter(line -> !line.startsWith(EXCEPTION))
-        .map(FunctionPushdownIT::aggregated)
-        .forEach(this::checkPushed);
+    calls().map(FunctionPushdownIT::aggregated).forEach(this::checkPushed);
   }
 
   @Test
@@ -128,7 +125,7 @@ class FunctionPushdownIT {
         .forEach(recorded -> compareRoutes(aggregated(recorded.sql())));
   }
 
-  private static String generated(Random random, int depth) {
+  static String generated(Random random, int depth) {
     List<String> forms =
         depth == 0
             ? List.of(
@@ -184,12 +181,17 @@ class FunctionPushdownIT {
         result, result.failed() ? Set.of() : new TreeSet<>(session.rows("SHOW WARNINGS")));
   }
 
+  /** Returns a call of each deterministic function. */
+  static Stream<String> calls() throws IOException {
+    return lines().filter(line -> !line.startsWith(EXCEPTION));
+  }
+
   private static Stream<String> lines() throws IOException {
     return Files.readAllLines(CALLS).stream()
         .filter(line -> !line.isEmpty() && !line.startsWith("#"));
   }
 
-  private static Stream<RecordedCase> cases(String path) throws IOException {
+  static Stream<RecordedCase> cases(String path) throws IOException {
     return Recording.readDirectory(path).stream()
         .flatMap(recording -> recording.entries().stream())
         .filter(RecordedCase.class::isInstance)

@@ -16,6 +16,7 @@ import io.arrowraft.coprocessor.plan.VariantTargets;
 import io.arrowraft.function.Text;
 import io.arrowraft.function.json.SparkJson;
 import io.arrowraft.function.json.SparkJsonPath;
+import io.arrowraft.function.stored.CompiledExpression;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
@@ -26,7 +27,6 @@ import io.arrowraft.table.RowOperator;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.error.CorruptRowException;
 import io.arrowraft.table.error.ValueException;
-import io.arrowraft.table.evaluation.CompiledExpression;
 import io.arrowraft.table.variant.FloatingDigits;
 import io.arrowraft.table.variant.VariantPath;
 import io.arrowraft.table.variant.VariantPrinter;
@@ -261,11 +261,12 @@ class VariantDifferentialTest {
       Variant variant, ColumnPath.VariantValue value, DataType type) {
     List<Column> columns = List.of(Column.of(1, "v", DataType.VARIANT, true));
     RowExpression call =
-        RowExpression.call(
-                RowOperator.VARIANT_GET,
+        RowExpression.function(
+                "spark.variant_get",
+                type,
                 RowExpression.column("v"),
                 value.path().toString(),
-                type.sql())
+                RowExpression.call(RowOperator.TIME_ZONE))
             .inTimeZone(value.zone());
     Object result;
     try {

@@ -20,7 +20,6 @@ import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.RowExpression;
-import io.arrowraft.table.RowOperator;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableConstraint.ReferentialAction;
 import io.arrowraft.table.TableSchema;
@@ -134,7 +133,8 @@ class CheckTableIT {
                 .generated(
                     "upper_city",
                     DataType.STRING,
-                    RowExpression.call(RowOperator.UPPER, RowExpression.column("city")))
+                    RowExpression.function(
+                        "spark.upper", DataType.STRING, RowExpression.column("city")))
                 .primaryKey("id")
                 .uniqueIndex("by_email", "email")
                 .index("by_upper_city", "upper_city")

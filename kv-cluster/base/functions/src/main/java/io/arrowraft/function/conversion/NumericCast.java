@@ -45,8 +45,11 @@ public final class NumericCast extends RowFunction {
 
   @Override
   public void apply(Arguments arguments, Result result) {
-    double value = argumentOf(arguments);
-    switch (arguments.resultType().kind()) {
+    set(argumentOf(arguments), arguments.resultType(), result);
+  }
+
+  static void set(double value, DataType type, Result result) {
+    switch (type.kind()) {
       case BOOLEAN -> result.set(value != 0 ? 1L : 0L);
       case TINYINT -> result.set(truncated(value, Byte.MAX_VALUE));
       case SMALLINT -> result.set(truncated(value, Short.MAX_VALUE));
@@ -54,7 +57,7 @@ public final class NumericCast extends RowFunction {
       case BIGINT -> result.set(truncated(value, Long.MAX_VALUE));
       case FLOAT -> result.set((double) (float) value);
       case DOUBLE -> result.set(value);
-      default -> setDecimal(value, (DataType.Decimal) arguments.resultType(), result);
+      default -> setDecimal(value, (DataType.Decimal) type, result);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.arrowraft.function.number;
 
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.function.Scalar;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -40,6 +42,15 @@ public final class FloatingRounding {
   @Scalar("mysql.ceil")
   public static double ceil(double value) {
     return Math.ceil(value);
+  }
+
+  /** Returns a DOUBLE, or fails if {@code floor} and {@code ceil} would overflow in Spark 4.3. */
+  @Scalar(value = "spark.within_bigint", canFail = true)
+  public static double withinBigint(double value) {
+    if (value < -0x1p63 || value >= 0x1p63) {
+      throw new EvaluationException(EvaluationError.ARITHMETIC_OVERFLOW);
+    }
+    return value;
   }
 
   /** Rounds to an integer, with halves to the even one. */

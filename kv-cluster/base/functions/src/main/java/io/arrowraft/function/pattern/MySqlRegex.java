@@ -47,13 +47,13 @@ public final class MySqlRegex implements Prepared {
 
   /**
    * Returns whether a pattern matches the same strings in all Java versions, so that a schema may
-   * store it. Classes such as {@code \w} grow with each Unicode version.
+   * store it. Classes such as {@code [:upper:]} grow with each Unicode version.
    *
    * @throws EvaluationException if it is invalid or not supported
    */
   public static boolean isStable(String pattern) {
     return !new MySqlRegex(javaSyntax(Text.of(pattern)))
-        .compiled.hasAny(RegexFeature.UNICODE_PROPERTIES);
+        .compiled.hasAny(RegexFeature.UNSTABLE_PROPERTIES);
   }
 
   @Override

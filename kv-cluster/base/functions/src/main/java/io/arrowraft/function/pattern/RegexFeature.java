@@ -4,6 +4,8 @@ package io.arrowraft.function.pattern;
 enum RegexFeature {
   /** A class or word boundary that depends on the Unicode version of the JDK. */
   UNICODE_PROPERTIES,
+  /** One of these for which {@link UnicodeClasses} does not replace the data of the JDK. */
+  UNSTABLE_PROPERTIES,
   /** The flags i and u. */
   UNICODE_CASE,
   /** An escape for a UTF-16 surrogate, which Java can find inside a character. */

@@ -322,7 +322,12 @@ final class RegexSyntax {
     note(RegexFeature.UNICODE_CASE, flags.contains("i") && flags.contains("u"));
     note(RegexFeature.MULTILINE, kind == Kind.ANCHOR && flags.contains("m"));
     for (Matcher escapes = ESCAPE.matcher(part); escapes.find(); ) {
-      note(RegexFeature.UNICODE_PROPERTIES, usesUnicodeProperties(escapes.group()));
+      if (usesUnicodeProperties(escapes.group())) {
+        features.add(RegexFeature.UNICODE_PROPERTIES);
+        note(
+            RegexFeature.UNSTABLE_PROPERTIES,
+            !flags.contains("U") || !UnicodeClasses.defines(escapes.group()));
+      }
       note(RegexFeature.SURROGATE, SURROGATE.matcher(escapes.group()).matches());
     }
   }

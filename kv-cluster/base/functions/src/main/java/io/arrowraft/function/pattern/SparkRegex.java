@@ -15,11 +15,14 @@ import java.util.Optional;
 /**
  * Spark's functions with regular expressions. All arguments but the first must be constants for
  * which {@code java.util.regex} returns the same result as {@link Regex} in every Java version. The
- * functions therefore cannot fail.
+ * functions that are pushed down therefore cannot fail.
  */
 public final class SparkRegex extends RowFunction {
+  public static final String REGEXP_LIKE = "spark.regexp_like";
+
   private enum Operation {
     RLIKE,
+    REGEXP_LIKE,
     EXTRACT,
     REPLACE
   }
@@ -38,6 +41,26 @@ public final class SparkRegex extends RowFunction {
     return new SparkRegex(Operation.RLIKE, "");
   }
 
+  /** Like {@code RLIKE}, but also accepts patterns for which some strings exceed a limit. */
+  @Scalar(value = REGEXP_LIKE, canFail = true)
+  public static RowFunction regexpLike() {
+    return new SparkRegex(Operation.REGEXP_LIKE, "");
+  }
+
+  /**
+   * Returns whether a pattern matches the same strings in all Java versions.
+   *
+   * @throws EvaluationException if it is invalid or not supported
+   */
+  public static boolean isStable(String pattern) {
+    return isStable(Regex.compile(pattern));
+  }
+
+  private static boolean isStable(Regex regex) {
+    return !regex.hasAny(
+        RegexFeature.UNICODE_PROPERTIES, RegexFeature.UNICODE_CASE, RegexFeature.SURROGATE);
+  }
+
   /** Returns a group of the first match of a regular expression, or an empty string. */
   @Scalar("spark.regexp_extract")
   public static RowFunction extract() {
@@ -53,7 +76,8 @@ public final class SparkRegex extends RowFunction {
   @Override
   public Optional<DataType> resultOf(List<DataType> arguments) {
     return switch (operation) {
-      case RLIKE -> Types.exactly(arguments, DataType.BOOLEAN, Kind.STRING, Kind.STRING);
+      case RLIKE, REGEXP_LIKE ->
+          Types.exactly(arguments, DataType.BOOLEAN, Kind.STRING, Kind.STRING);
       case EXTRACT ->
           Types.exactly(arguments, DataType.STRING, Kind.STRING, Kind.STRING, Kind.INTEGER);
       case REPLACE ->
@@ -74,17 +98,13 @@ public final class SparkRegex extends RowFunction {
   }
 
   private boolean agreesWithJava(CallSignature call) {
-    if (regex.hasAny(
-        RegexFeature.UNICODE_PROPERTIES,
-        RegexFeature.UNICODE_CASE,
-        RegexFeature.SURROGATE,
-        RegexFeature.MULTILINE,
-        RegexFeature.LARGE,
-        RegexFeature.EMPTY_LOOP)) {
+    boolean mayFail =
+        regex.hasAny(RegexFeature.MULTILINE, RegexFeature.LARGE, RegexFeature.EMPTY_LOOP);
+    if (!isStable(regex) || (mayFail && operation != Operation.REGEXP_LIKE)) {
       return false;
     }
     return switch (operation) {
-      case RLIKE -> true;
+      case RLIKE, REGEXP_LIKE -> true;
       case EXTRACT -> call.constantNumber(2).filter(this::agreesOnGroup).isPresent();
       case REPLACE ->
           !regex.hasAny(RegexFeature.EMPTY_MATCH)
@@ -114,7 +134,7 @@ public final class SparkRegex extends RowFunction {
   public void apply(Arguments arguments, Result result) {
     Text text = arguments.text(0);
     switch (operation) {
-      case RLIKE -> result.set(regex.isFoundIn(arguments, text) ? 1L : 0L);
+      case RLIKE, REGEXP_LIKE -> result.set(regex.isFoundIn(arguments, text) ? 1L : 0L);
       case EXTRACT -> {
         RegexMatches matches = regex.matches(arguments, text, 0);
         result.set(matches.next() ? matches.group((int) arguments.number(2)) : Text.EMPTY);

@@ -50,9 +50,22 @@ final class SymbolAlphabet {
   /**
    * Computes one bit of a signature.
    *
-   * @param withoutUnicodeCase for characters whose case differs between Java versions
+   * @param variants the compiled forms of the part, of which a character selects one
    */
-  private record Test(int bit, Pattern pattern, Pattern withoutUnicodeCase) {}
+  private record Test(int bit, Part part, Map<String, Pattern> variants) {
+    /** Avoids the case mappings and the classes that differ between Java versions. */
+    boolean matches(int character) {
+      String flags =
+          LetterCase.hasStableMapping(character) && part.has('u')
+              ? part.flags()
+              : part.flags() + "-u";
+      String source = part.has('U') ? UnicodeClasses.resolve(part.text(), character) : part.text();
+      return variants
+          .computeIfAbsent("(?" + flags + ")" + source, Pattern::compile)
+          .matcher(Character.toString(character))
+          .matches();
+    }
+  }
 
   SymbolAlphabet(List<Part> parts) {
     for (Part part : parts) {
@@ -60,7 +73,11 @@ final class SymbolAlphabet {
         test(part);
       } else if (part.text().equalsIgnoreCase("\\b")) {
         Test previous = word;
-        word = test(new Part(Kind.CHARACTER, "\\b.|\\p{Mn}", part.has('U') ? "sU" : "s"));
+        word =
+            test(
+                part.has('U')
+                    ? new Part(Kind.CHARACTER, "\\w", "U")
+                    : new Part(Kind.CHARACTER, "\\b.|\\p{Mn}", "s"));
         if (previous != null && !previous.equals(word)) {
           throw Regex.rejected(
               "Its word boundaries differ in the flag U. Set the flag at the start");
@@ -74,10 +91,9 @@ final class SymbolAlphabet {
         part,
         absent -> {
           testedLength += part.text().length();
-          Pattern ascii = Pattern.compile("(?" + part.flags() + "-u)" + part.text());
-          Pattern pattern =
-              part.has('u') ? Pattern.compile("(?" + part.flags() + ")" + part.text()) : ascii;
-          return new Test(tests.size(), pattern, ascii);
+          Test test = new Test(tests.size(), part, new HashMap<>());
+          boolean unused = test.matches(0); // reports a syntax error before the first row
+          return test;
         });
   }
 
@@ -124,13 +140,10 @@ final class SymbolAlphabet {
 
   private BitSet signature(CallContext context, int character) {
     context.charge(testedLength);
-    String text = Character.toString(character);
-    boolean hasCase = LetterCase.hasStableMapping(character);
+
     BitSet signature = new BitSet();
     for (Test test : tests.values()) {
-      signature.set(
-          test.bit(),
-          (hasCase ? test.pattern() : test.withoutUnicodeCase()).matcher(text).matches());
+      signature.set(test.bit(), test.matches(character));
     }
     return signature;
   }

@@ -5,6 +5,9 @@ import io.arrowraft.function.Scalar;
 import io.arrowraft.function.Text;
 import io.arrowraft.table.collation.Collation;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts strings so that binary comparisons and searches follow a {@link Collation}. */
@@ -98,5 +101,25 @@ public final class CollationFunctions {
     return LetterCase.isAsciiLetter(left)
         && LetterCase.isAsciiLetter(right)
         && (left | 0x20) != (right | 0x20);
+  }
+
+  /** Returns the last string under a collation, ignoring NULLs. */
+  @Scalar("collated_greatest")
+  public static @Nullable Text greatest(
+      CallContext context, Collation collation, List<@Nullable Text> values) {
+    return values.stream().filter(Objects::nonNull).max(order(context, collation)).orElse(null);
+  }
+
+  /** Returns the first string under a collation, ignoring NULLs. */
+  @Scalar("collated_least")
+  public static @Nullable Text least(
+      CallContext context, Collation collation, List<@Nullable Text> values) {
+    return values.stream().filter(Objects::nonNull).min(order(context, collation)).orElse(null);
+  }
+
+  private static Comparator<Text> order(CallContext context, Collation collation) {
+    return Comparator.comparing(
+            (Text text) -> sortKey(context, text, collation), Arrays::compareUnsigned)
+        .thenComparing(Comparator.naturalOrder());
   }
 }

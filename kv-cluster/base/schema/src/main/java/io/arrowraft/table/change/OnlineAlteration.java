@@ -4,6 +4,7 @@ import io.arrowraft.table.ChangingColumn;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.ExpressionTypes;
 import io.arrowraft.table.IndexSchema;
 import io.arrowraft.table.RowExpression;
@@ -12,7 +13,6 @@ import io.arrowraft.table.SchemaState;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableConstraint.ForeignKey;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.evaluation.RowRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +42,8 @@ import java.util.stream.Stream;
  * @param before the schema as readers see it until the change is published
  */
 public record OnlineAlteration(TableSchema current, TableSchema before, TableSchema after) {
+  /** Starts the name of the constraint that rejects NULLs while a column is being made NOT NULL. */
+  public static final String NOT_NULL_PREFIX = "NOT NULL on ";
 
   private static final int STEM_LENGTH_MAX = 100;
 
@@ -148,7 +150,7 @@ public record OnlineAlteration(TableSchema current, TableSchema before, TableSch
           new SchemaExpressions(draft.name, written.columns())
               .bind(
                   TableConstraint.check(
-                      RowRules.NOT_NULL + column.name(), RowExpression.column(name).isNotNull())));
+                      NOT_NULL_PREFIX + column.name(), RowExpression.column(name).isNotNull())));
     }
     for (TableConstraint constraint : added) {
       draft.constraints.add(
@@ -167,17 +169,19 @@ public record OnlineAlteration(TableSchema current, TableSchema before, TableSch
           : new RowExpression.Conversion(
               new RowExpression.Reference(used.columnId(), List.of(), stored), used.type(), true);
     }
-    List<RowExpression> operands =
-        node.operands().stream().map(each -> onNarrower(each, written)).toList();
-    if (node instanceof RowExpression.Call call) {
-      return new RowExpression.Call(call.operator(), operands);
+    if (node instanceof RowExpression.Declared declared) {
+      // The text needs the references themselves.
+      List<RowExpression> text =
+          declared.text().stream()
+              .map(part -> ExpressionBinder.withoutResultConversion(onNarrower(part, written)))
+              .toList();
+      return new RowExpression.Declared(
+          onNarrower(declared.operand(), written),
+          declared.dialect(),
+          text,
+          declared.needsTimeZone());
     }
-    if (node instanceof RowExpression.Conversion cast) {
-      return new RowExpression.Conversion(operands.get(0), cast.type(), cast.implicit());
-    }
-    return node instanceof RowExpression.InTimeZone zoned
-        ? operands.get(0).inTimeZone(zoned.zone())
-        : node;
+    return node.mapOperands(operand -> onNarrower(operand, written));
   }
 
   /** Returns the first schema in which readers see the change. */

@@ -112,6 +112,13 @@ public final class ConstraintCodec {
       out.setType(cast.type().sql()).setConversionIsImplicit(cast.implicit());
     } else if (expression instanceof RowExpression.Call call) {
       out.setCall(call.operator().name());
+      call.resultType().map(DataType::sql).ifPresent(out::setType);
+    } else if (expression instanceof RowExpression.FunctionCall call) {
+      out.setType(call.type().sql()).setFunction(call.name());
+    } else if (expression instanceof RowExpression.Declared declared) {
+      out.getDeclaredBuilder()
+          .setDialect(declared.dialect().name())
+          .setNeedsTimeZone(declared.needsTimeZone());
     } else {
       out.setInTimeZone(((RowExpression.InTimeZone) expression).zone().getId());
     }
@@ -138,10 +145,29 @@ public final class ConstraintCodec {
       case CONVERSION_IS_IMPLICIT ->
           new RowExpression.Conversion(
               only(operands), DataType.parse(in.getType()), in.getConversionIsImplicit());
-      case CALL -> new RowExpression.Call(named(RowOperator.values(), in.getCall()), operands);
+      case CALL ->
+          new RowExpression.Call(
+              named(RowOperator.values(), in.getCall()),
+              operands,
+              optional(!in.getType().isEmpty(), in.getType()).map(DataType::parse));
+      case FUNCTION ->
+          new RowExpression.FunctionCall(in.getFunction(), operands, DataType.parse(in.getType()));
+      case DECLARED -> declared(in.getDeclared(), operands);
       case IN_TIME_ZONE -> only(operands).inTimeZone(zone(in.getInTimeZone()));
       case KIND_NOT_SET -> throw StoredMessages.unknown("kind of expression");
     };
+  }
+
+  private static RowExpression declared(
+      SchemaProtos.Expression.Declared in, List<RowExpression> operands) {
+    if (operands.isEmpty()) {
+      throw new SchemaException("A stored text has no expression.");
+    }
+    return new RowExpression.Declared(
+        operands.get(0),
+        named(RowExpression.Declared.Dialect.values(), in.getDialect()),
+        operands.subList(1, operands.size()),
+        in.getNeedsTimeZone());
   }
 
   private static RowExpression only(List<RowExpression> operands) {

@@ -1,19 +1,14 @@
 package io.arrowraft.table.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.IndexSchema;
-import io.arrowraft.table.RowExpression;
-import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.SchemaState;
-import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.codec.TableSchemaCodec;
-import io.arrowraft.table.evaluation.RowRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -87,24 +82,5 @@ class OnlineAlterationTest {
     assertThat(current.columns()).isEqualTo(BEFORE.columns());
     assertThat(current.indexes()).isEqualTo(BEFORE.indexes());
     assertThat(replaceAge(current).column("age")).map(Column::id).contains(4L);
-  }
-
-  @Test
-  void checkOnWidenedColumnValidatesTheNarrowerValues() {
-    TableSchema validating =
-        of(
-                BEFORE,
-                table ->
-                    SchemaStep.addConstraint(
-                        SchemaStep.edited(
-                            table, List.of(new SchemaEdit.WidenColumn("age", DataType.BIGINT))),
-                        TableConstraint.check(
-                            "small",
-                            RowExpression.column("age").times(1L << 40).lessThan(1L << 42))))
-            .validating();
-    RowRules rules = new RowRules(validating);
-
-    rules.check(new Object[] {1L, 3});
-    assertThatThrownBy(() -> rules.check(new Object[] {1L, 4})).hasMessageContaining("small");
   }
 }

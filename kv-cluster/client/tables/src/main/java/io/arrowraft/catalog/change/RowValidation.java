@@ -2,6 +2,7 @@ package io.arrowraft.catalog.change;
 
 import io.arrowraft.catalog.change.SchemaChangeException.Kind;
 import io.arrowraft.catalog.record.SchemaRecords;
+import io.arrowraft.function.stored.RowRules;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.SnapshotReader;
 import io.arrowraft.kv.txn.Transactions;
@@ -9,7 +10,6 @@ import io.arrowraft.runtime.Async;
 import io.arrowraft.table.TableConstraint.ForeignKey;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.error.ValueException;
-import io.arrowraft.table.evaluation.RowRules;
 import io.arrowraft.table.row.ForeignKeyLink;
 import io.arrowraft.table.row.RowReader;
 import io.arrowraft.table.row.TableKeyFormatter;

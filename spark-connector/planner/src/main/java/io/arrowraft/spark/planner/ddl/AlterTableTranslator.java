@@ -1,6 +1,7 @@
 package io.arrowraft.spark.planner.ddl;
 
 import io.arrowraft.catalog.change.SchemaChange;
+import io.arrowraft.function.stored.RowRules;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
@@ -13,7 +14,6 @@ import io.arrowraft.table.change.OnlineAlteration;
 import io.arrowraft.table.change.SchemaStep;
 import io.arrowraft.table.error.SchemaException;
 import io.arrowraft.table.error.ValueException;
-import io.arrowraft.table.evaluation.RowRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -69,13 +69,18 @@ public final class ColumnDefaults {
         GeneratedValues.placeholder(table, column)
             .map(value -> mapping.omittedValue(column, value));
     if (placeholder.isEmpty()) {
-      return column.defaultValue().map(value -> constantDefault(mapping, column, value));
+      return column
+          .defaultValue()
+          .filter(value -> !column.hasDefaultExpression())
+          .map(value -> constantDefault(mapping, column, value));
     }
     // Spark displays the SQL text, but evaluates the expression. Files that are written from the
     // table
     // record the last argument as the value for missing data, so it must not be the placeholder.
     String sql =
         column.generator().orElse(null) instanceof ColumnGenerator.Default given
+                && !given.expression().readsColumns()
+                && ExpressionTranslator.hasSparkSql(given.expression(), table)
             ? ExpressionTranslator.sql(given.expression(), table)
             : "(" + CatalystValues.sql(placeholder.get()) + " " + PLACEHOLDER;
     return Optional.of(

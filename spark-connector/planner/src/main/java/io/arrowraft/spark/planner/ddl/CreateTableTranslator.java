@@ -135,6 +135,9 @@ public final class CreateTableTranslator {
   public static TableDefinition copyOf(TableSchema source, TableName name, TableInfo info) {
     Map<String, String> properties = new TreeMap<>(TableProperties.of(source));
     properties.putAll(info.properties());
+    source.columns().stream()
+        .filter(InheritedKeys::hasHiddenExpression)
+        .forEach(column -> properties.remove(GeneratedColumns.PROPERTY + column.name()));
     TableDefinition copy =
         definition(
             name,

@@ -1,60 +1,47 @@
 package io.arrowraft.spark.planner.ddl;
 
+import static io.arrowraft.spark.planner.ddl.RowExpressionTranslator.sessionZone;
+
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.error.TikvException;
+import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.types.CatalystValues;
 import io.arrowraft.spark.planner.types.SparkTypes;
+import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionSql;
+import io.arrowraft.table.ExpressionTypes;
 import io.arrowraft.table.RowExpression;
-import io.arrowraft.table.RowExpression.Call;
 import io.arrowraft.table.RowExpression.Conversion;
-import io.arrowraft.table.RowOperator;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TextType;
 import io.arrowraft.table.error.SchemaException;
 import io.arrowraft.table.error.ValueException;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.analysis.Analyzer;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedAlias;
+import org.apache.spark.sql.catalyst.analysis.UnresolvedAttribute;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedFunction$;
-import org.apache.spark.sql.catalyst.expressions.Alias;
-import org.apache.spark.sql.catalyst.expressions.AttributeReference;
-import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
-import org.apache.spark.sql.catalyst.expressions.CommonExpressionDef;
-import org.apache.spark.sql.catalyst.expressions.CommonExpressionRef;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.GetStructField;
-import org.apache.spark.sql.catalyst.expressions.Like;
-import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.Lower;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
-import org.apache.spark.sql.catalyst.expressions.RuntimeReplaceable;
 import org.apache.spark.sql.catalyst.expressions.SemiStructuredExtract;
-import org.apache.spark.sql.catalyst.expressions.StringLocate;
-import org.apache.spark.sql.catalyst.expressions.UnaryPositive;
-import org.apache.spark.sql.catalyst.expressions.Upper;
-import org.apache.spark.sql.catalyst.expressions.With;
-import org.apache.spark.sql.catalyst.expressions.variant.VariantGet;
 import org.apache.spark.sql.catalyst.parser.CatalystSqlParser;
 import org.apache.spark.sql.catalyst.plans.logical.LocalRelation$;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
-import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
-import org.apache.spark.sql.catalyst.trees.TreePattern;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.catalyst.util.ResolveDefaultColumns;
@@ -62,7 +49,6 @@ import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.execution.datasources.ApplyCharTypePadding$;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.NumericType;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -76,22 +62,21 @@ import scala.runtime.BoxedUnit;
 final class ExpressionTranslator {
   /** The comment with which {@link #sql} records a time zone other than that of the session. */
   private static final Pattern ZONE_COMMENT =
-      Pattern.compile("/\\* time zone (\\S+) \\*/\\s*\\)\\s*$");
+      Pattern.compile("(?s)\\s*\\((?<sql>.*\\S)\\s*/\\* time zone (?<zone>\\S+) \\*/\\s*\\)\\s*");
 
   private static final Pattern CAST_FUNCTION =
       Pattern.compile(
           "(?i)boolean|(tiny|small|big)?int|float|double|decimal|date|timestamp|string");
 
-  /** Marks a function of Spark that stands in for one of MySQL during the analysis. */
-  private static final TreeNodeTag<RowOperator> STANDS_FOR =
-      new TreeNodeTag<>("arrowraft.standsFor");
-
-  /** Operators by the name of Spark's class. Some classes exist only in some Spark versions. */
-  private static final Map<String, RowOperator> OPERATORS = operators();
+  /**
+   * Follows a text that Spark must not evaluate, because its functions could have another meaning.
+   */
+  private static final String MYSQL_COMMENT = " /* MySQL dialect */";
 
   private final String owner;
   private final String sql;
   private final ZoneId zone;
+  private final Column[] columns;
   private final @Nullable Expression analyzed;
 
   /**
@@ -101,56 +86,66 @@ final class ExpressionTranslator {
    */
   ExpressionTranslator(String owner, String sql, Column... columns) {
     this.owner = owner;
-    this.sql = sql;
-    Matcher comment = ZONE_COMMENT.matcher(sql);
-    this.zone = comment.find() ? DateTimeUtils.getZoneId(comment.group(1)) : sessionZone();
+    this.columns = columns;
+    if (sql.contains(MYSQL_COMMENT)) {
+      throw CreateTableTranslator.unsupported(
+          "The expression of %s (%s) is in MySQL's dialect. Use CREATE TABLE LIKE, or declare it through the SQL server."
+              .formatted(owner, sql));
+    }
+    Matcher zoned = ZONE_COMMENT.matcher(sql);
+    this.sql = zoned.matches() ? zoned.group("sql") : sql;
+    this.zone = zoned.matches() ? DateTimeUtils.getZoneId(zoned.group("zone")) : sessionZone();
     this.analyzed = withStoredSemantics(() -> analyze(sql, columns));
   }
 
-  private static Map<String, RowOperator> operators() {
-    Map<String, RowOperator> all = new TreeMap<>();
-    for (RowOperator operator : RowOperator.values()) {
-      String classes =
-          switch (operator) {
-            case EQUAL -> "EqualTo";
-            case NULL_SAFE_EQUAL -> "EqualNullSafe";
-            case LESS -> "LessThan";
-            case LESS_OR_EQUAL -> "LessThanOrEqual";
-            case GREATER -> "GreaterThan";
-            case GREATER_OR_EQUAL -> "GreaterThanOrEqual";
-            case CASE -> "CaseWhen If";
-            case INTEGER_DIVIDE -> "IntegralDivide";
-            case NEGATE -> "UnaryMinus";
-            case POWER -> "Pow";
-            case TRIM, REPLACE, LPAD, RPAD, INSTR -> "String" + operator;
-            case LTRIM -> "StringTrimLeft";
-            case RTRIM -> "StringTrimRight";
-            case DAY -> "DayOfMonth";
-            case ADD_MONTHS -> "AddMonths DateAddYMInterval TimestampAddYMInterval";
-            case ADD_MICROSECONDS -> "TimestampAddInterval TimeAdd";
-            case DATE_TRUNC -> "TruncTimestamp";
-            case DATE_FORMAT -> "DateFormatClass";
-            case UNIX_TIMESTAMP -> "UnixTimestamp ToUnixTimestamp ";
-            case CURRENT_TIMESTAMP -> "CurrentTimestamp Now";
-            default -> operator.name().replace("_", "");
-          };
-      Stream.of(classes.toLowerCase(Locale.ROOT).split(" "))
-          .forEach(name -> all.put(name, operator));
-    }
-    return all;
-  }
-
-  private static ZoneId sessionZone() {
-    return DateTimeUtils.getZoneId(SQLConf.get().sessionLocalTimeZone());
-  }
-
-  /** Formats a stored expression as SQL that this class translates to an equivalent expression. */
+  /**
+   * Formats a stored expression as SQL that this class translates to an equivalent expression, or
+   * rejects.
+   */
   static String sql(RowExpression stored, TableSchema table) {
-    String text = ExpressionSql.of(stored, table.columns());
+    if (!hasSparkSql(stored, table)) {
+      return "(" + ExpressionSql.of(stored, table.columns()) + MYSQL_COMMENT + ")";
+    }
+    String text =
+        stored.isOfMySql()
+            ? ExpressionSql.ofTranslation(withExplicitCasts(stored), table.columns())
+            : ExpressionSql.of(stored, table.columns());
     return ExpressionSql.timeZone(stored)
         .filter(zone -> !zone.normalized().equals(sessionZone().normalized()))
         .map(zone -> "(" + text + " /* time zone " + zone.getId() + " */)")
         .orElse(text);
+  }
+
+  /** Returns false for an expression of MySQL that needs its functions, collations or rounding. */
+  static boolean hasSparkSql(RowExpression stored, TableSchema table) {
+    if (!stored.isOfMySql()) {
+      return true;
+    }
+    for (io.arrowraft.table.Column column : table.columns()) {
+      boolean isTarget =
+          column.generator().flatMap(ColumnGenerator::formula).filter(stored::equals).isPresent();
+      if ((column.collation().isPresent() && stored.readsAny(List.of(column.id())))
+          || (isTarget && !isAssignedAlike(ExpressionTypes.of(stored), column.type()))) {
+        return false;
+      }
+    }
+    return !callsFunction(stored);
+  }
+
+  private static boolean isAssignedAlike(DataType from, DataType to) {
+    return from.kind() == to.kind() || (from.isInteger() && to.isNumeric());
+  }
+
+  private static boolean callsFunction(RowExpression expression) {
+    return expression.nodes().anyMatch(RowExpression.FunctionCall.class::isInstance);
+  }
+
+  /** Spark would not add the casts of MySQL's binder, such as that of an INT operand to BIGINT. */
+  private static RowExpression withExplicitCasts(RowExpression expression) {
+    RowExpression node = expression.mapOperands(ExpressionTranslator::withExplicitCasts);
+    return node instanceof Conversion cast && !(cast.operand() instanceof RowExpression.Constant)
+        ? cast.operand().cast(cast.type())
+        : node;
   }
 
   /** Runs an action without the session settings that would change the meaning of an expression. */
@@ -195,14 +190,13 @@ final class ExpressionTranslator {
     return padded instanceof Project project
             && project.child().children().isEmpty()
             && project.projectList().size() == 1
-        ? ((Expression) project.projectList().head())
-            .transformDown(Trees.everywhere(ExpressionTranslator::expanded))
+        ? RowExpressionTranslator.expanded((Expression) project.projectList().head())
         : null;
   }
 
   /**
-   * Rewrites {@code v:path}, which only a session's analyzer resolves, calls such as {@code
-   * int(x)}, whose cast would look as if Spark had added it, and MySQL's case mappings.
+   * Rewrites {@code v:path}, which only a session's analyzer resolves, and calls such as {@code
+   * int(x)}, whose cast would look as if Spark had added it.
    */
   private static Expression spelledOut(Expression node) {
     if (node instanceof SemiStructuredExtract extract) {
@@ -221,52 +215,13 @@ final class ExpressionTranslator {
       cast.setTagValue(Cast.USER_SPECIFIED_CAST(), BoxedUnit.UNIT);
       return cast;
     }
-    if (node instanceof UnresolvedFunction call
-        && call.children().size() == 1
-        && call.nameParts().last().matches("mysql_(lower|upper)")) {
-      boolean lower = call.nameParts().last().endsWith("lower");
-      Expression text = call.children().head();
-      Expression mapping = lower ? new Lower(text) : new Upper(text);
-      mapping.setTagValue(STANDS_FOR, lower ? RowOperator.SIMPLE_LOWER : RowOperator.SIMPLE_UPPER);
-      return mapping;
-    }
-    return node;
-  }
 
-  /** Replaces a shorthand, such as BETWEEN or {@code nvl}, with its definition. */
-  private static Expression expanded(Expression node) {
-    if (node instanceof RuntimeReplaceable shorthand) {
-      Expression replacement = expanded(shorthand.replacement());
-      if (replacement instanceof Cast cast) {
-        cast.setTagValue(Cast.USER_SPECIFIED_CAST(), BoxedUnit.UNIT);
-      }
-      return replacement;
-    }
-    if (node instanceof With with) {
-      Expression inlined = with.child();
-      for (CommonExpressionDef common : Trees.list(with.defs())) {
-        inlined =
-            inlined.transformUp(
-                Trees.everywhere(
-                    part ->
-                        part instanceof CommonExpressionRef use && use.id().equals(common.id())
-                            ? common.child()
-                            : part));
-      }
-      return expanded(inlined);
-    }
-    return node instanceof Alias || node instanceof UnaryPositive
-        ? expanded(node.children().head())
-        : node;
+    return node;
   }
 
   /** Returns whether the expression has the same value whenever and wherever it is evaluated. */
   boolean isConstant() {
-    return analyzed != null && isConstant(analyzed);
-  }
-
-  private static boolean isConstant(Expression node) {
-    return node.foldable() && !node.containsPattern(TreePattern.CURRENT_LIKE());
+    return analyzed != null && RowExpressionTranslator.isConstant(analyzed);
   }
 
   /** Returns the expression with columns referenced by name, or rejects it. */
@@ -275,7 +230,16 @@ final class ExpressionTranslator {
       throw rejected("an aggregate, window or generator function");
     }
     try {
-      return withStoredSemantics(() -> translate(analyzed)).inTimeZone(zone);
+      RowExpression.Declared translated =
+          withStoredSemantics(
+              () ->
+                  new RowExpressionTranslator(UnaryOperator.identity())
+                      .translate(analyzed, RowExpression.Declared.Dialect.SPARK, textParts()));
+      // Operators are printed as Spark SQL, but the library's functions have other names and
+      // arguments.
+      return (callsFunction(translated) ? translated : translated.operand()).inTimeZone(zone);
+    } catch (NotPushableException unsupported) {
+      throw rejected(String.valueOf(unsupported.getMessage()));
     } catch (SchemaException | ValueException invalid) {
       throw TikvException.of(
           TikvException.Code.INVALID_REQUEST,
@@ -284,120 +248,27 @@ final class ExpressionTranslator {
     }
   }
 
-  private RowExpression translate(Expression node) {
-    if (isConstant(node) && !isWidenedLiteral(node)) {
-
-      return new RowExpression.Constant(
-          typeOf(node), Optional.ofNullable(ColumnDefaults.evaluate(owner, node)));
-    }
-    if (node instanceof AttributeReference column) {
-      return RowExpression.column(column.name());
-    }
-    if (node instanceof GetStructField field
-        && translate(field.child()) instanceof RowExpression.Name parent) {
-      return new RowExpression.Name(
-          Stream.concat(
-                  parent.path().stream(),
-                  Stream.of(field.childSchema().fieldNames()[field.ordinal()]))
-              .toList());
-    }
-    // The syntax v:path::type extracts a variant and then casts it.
-    Expression source =
-        node instanceof Cast cast
-                && !cast.isTryCast()
-                && cast.child().dataType().equals(DataTypes.VariantType)
-            ? cast.child()
-            : node;
-    if (source instanceof VariantGet get && get.failOnError()) {
-      return RowExpression.call(
-          RowOperator.VARIANT_GET,
-          translate(get.child()),
-          translate(get.path()),
-          typeOf(node).sql());
-    }
-    if (node instanceof Cast cast && !cast.isTryCast()) {
-      return new Conversion(translate(cast.child()), typeOf(cast), isImplicit(cast));
-    }
-    if (node instanceof StringLocate locate
-        && locate.start().equals(new Literal(1, DataTypes.IntegerType))) {
-      return RowExpression.call(
-          RowOperator.INSTR, translate(locate.str()), translate(locate.substr()));
-    }
-    RowOperator operator =
-        node.getTagValue(STANDS_FOR).isDefined()
-            ? node.getTagValue(STANDS_FOR).get()
-            : OPERATORS.get(node.getClass().getSimpleName().toLowerCase(Locale.ROOT));
-    if (operator == null
-        || operator == RowOperator.VARIANT_GET
-        || (node instanceof BinaryArithmetic arithmetic
-            && !arithmetic.evalMode().toString().equals("ANSI"))
-        || (node instanceof Like like && like.escapeChar() != '\\')) {
-      throw rejected(Trees.sql(node));
-    }
-    return new Call(operator, arguments(operator, node));
-  }
-
-  private List<RowExpression> arguments(RowOperator operator, Expression node) {
-    List<Expression> given = Trees.list(node.children());
-    return switch (operator) {
-      case ADD_MONTHS, ADD_MICROSECONDS -> {
-        if (!isConstant(given.get(1))
-            || !(given.get(1).eval(InternalRow.empty()) instanceof Number amount)) {
-          throw rejected(
-              "an interval that is not a constant number of months, days or shorter units");
-        }
-        // The type of the first operand selects the operator when the SQL text is parsed again.
-        RowExpression start = translate(given.get(0));
-        yield List.of(
-            start instanceof Conversion cast ? cast.operand().cast(cast.type()) : start,
-            RowExpression.value(amount));
+  /** Splits the text at its column names: {@code lower(email)} has three parts. */
+  private List<RowExpression> textParts() {
+    Map<Integer, UnresolvedAttribute> byStart = new TreeMap<>();
+    for (UnresolvedAttribute name :
+        Trees.nodes(new CatalystSqlParser().parseExpression(sql), UnresolvedAttribute.class)) {
+      if (Stream.of(columns)
+          .map(Column::name)
+          .anyMatch(name.nameParts().head()::equalsIgnoreCase)) {
+        byStart.put((Integer) name.origin().startIndex().get(), name);
       }
-      case UNIX_TIMESTAMP -> {
-        if (!given.get(0).dataType().equals(DataTypes.TimestampType)) {
-          throw rejected(Trees.sql(node));
-        }
-        yield List.of(translate(given.get(0)));
-      }
-      case MD5, SHA2 ->
-          // These functions take strings directly, so the cast to BINARY is not needed.
-          given.stream()
-              .map(
-                  part ->
-                      part instanceof Cast cast
-                              && cast.dataType().equals(DataTypes.BinaryType)
-                              && cast.child().dataType().equals(DataTypes.StringType)
-                          ? cast.child()
-                          : part)
-              .map(this::translate)
-              .toList();
-      case SUBSTRING ->
-          given.stream()
-              .limit(
-                  given.get(2).equals(new Literal(Integer.MAX_VALUE, DataTypes.IntegerType))
-                      ? 2
-                      : 3)
-              .map(this::translate)
-              .toList();
-      default -> given.stream().map(this::translate).toList();
-    };
-  }
-
-  /** Returns whether a node widens a number. It is not folded, so that it is shown as written. */
-  private static boolean isWidenedLiteral(Expression node) {
-    return node instanceof Cast cast
-        && isImplicit(cast)
-        && cast.dataType() instanceof NumericType
-        && cast.child().dataType() instanceof NumericType
-        && (cast.child() instanceof Literal || isWidenedLiteral(cast.child()));
-  }
-
-  private static boolean isImplicit(Cast cast) {
-    return cast.getTagValue(Cast.USER_SPECIFIED_CAST()).isEmpty();
-  }
-
-  private DataType typeOf(Expression node) {
-    return SparkTypes.fromSpark(node.dataType())
-        .orElseThrow(() -> rejected("a value of type " + node.dataType().sql()));
+    }
+    List<RowExpression> parts = new ArrayList<>();
+    int end = 0;
+    for (Map.Entry<Integer, UnresolvedAttribute> entry : byStart.entrySet()) {
+      // The parser counts code points.
+      parts.add(RowExpression.value(sql.substring(end, sql.offsetByCodePoints(0, entry.getKey()))));
+      parts.add(new RowExpression.Name(Trees.list(entry.getValue().nameParts())));
+      end = sql.offsetByCodePoints(0, (Integer) entry.getValue().origin().stopIndex().get() + 1);
+    }
+    parts.add(RowExpression.value(sql.substring(end)));
+    return parts;
   }
 
   private RuntimeException rejected(String part) {

@@ -6,8 +6,10 @@ import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowExpression;
+import io.arrowraft.table.SchemaExpressions;
 import io.arrowraft.table.TableSchema;
 import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -97,9 +99,14 @@ public record GeneratedValues(String table, List<Slot> slots, int keyWidth)
     return column.generator().isPresent() || table.identityOf(column).isPresent();
   }
 
-  /** Returns the value that stands for an omitted column, or empty if the column needs none. */
+  /** Returns the value that stands for an omitted column, or empty if the column has none. */
   public static Optional<Object> placeholder(TableSchema table, Column column) {
     if (!isGenerated(table, column) || (column.nullable() && !column.hasDefaultExpression())) {
+      return Optional.empty();
+    }
+    if (column.hasDefaultExpression()
+        ? !SchemaExpressions.canReserveValue(column)
+        : !column.type().isScalar()) {
       return Optional.empty();
     }
     if (column.type() instanceof DataType.Domain domain && domain.kind() != DataType.Kind.STRING) {
@@ -112,7 +119,9 @@ public record GeneratedValues(String table, List<Slot> slots, int keyWidth)
           case SMALLINT -> Short.MIN_VALUE;
           case INTEGER -> Integer.MIN_VALUE + offset;
           case BIGINT -> Long.MIN_VALUE + offset;
+          case DOUBLE -> -Double.MAX_VALUE / OFFSET;
           case STRING, JSON -> TEXT;
+          case BINARY -> (TEXT + "omitted value" + TEXT).getBytes(StandardCharsets.UTF_8);
           case DATE -> TIME.toLocalDate();
           case TIMESTAMP -> TIME.toInstant(ZoneOffset.UTC);
           case TIMESTAMP_NTZ -> TIME;
@@ -163,6 +172,12 @@ public record GeneratedValues(String table, List<Slot> slots, int keyWidth)
     Slot missing = null;
     for (int i = 0; i < slots.size(); i++) {
       Slot slot = slots.get(i);
+      if (slot.isDefault() && slot.placeholder() == null && values[slot.position()] == null) {
+        throw TikvException.of(
+            TikvException.Code.INVALID_REQUEST,
+            "Column %s of table %s has a default expression, and Spark cannot distinguish an omitted value of its type from NULL. Supply a value."
+                .formatted(slot.name(), table));
+      }
       if (clear(slot, values) && slot.keyPart() >= 0) {
         isNew |= slot.unique();
         missing = slot;

@@ -61,7 +61,9 @@ public final class InheritedKeys {
   public static TableDefinition addToCopy(TableDefinition copy, TableSchema source) {
     return new TableDefinition(
         copy.name(),
-        withColumns(copy, source).columns(),
+        withColumns(copy, source).columns().stream()
+            .map(column -> withHiddenExpression(column, source))
+            .toList(),
         copy.primaryKey(),
         copy.indexes().stream()
             .map(
@@ -77,6 +79,27 @@ public final class InheritedKeys {
         copy.autoId(),
         copy.properties(),
         copy.constraints());
+  }
+
+  /** Returns whether Spark's description of a column may not reproduce its expression. */
+  static boolean hasHiddenExpression(Column column) {
+    return column
+        .generator()
+        .flatMap(ColumnGenerator::formula)
+        .filter(formula -> formula.isOfMySql() || formula.readsColumns())
+        .isPresent();
+  }
+
+  private static ColumnDefinition withHiddenExpression(ColumnDefinition copy, TableSchema source) {
+    Optional<ColumnGenerator> generator =
+        source
+            .column(copy.name())
+            .filter(InheritedKeys::hasHiddenExpression)
+            .flatMap(Column::generator)
+            .map(stored -> stored.map(new ExpressionBinder(source.columns())::unbind));
+    return generator.isEmpty()
+        ? copy
+        : ColumnDefinition.of(copy.toColumn(1).withGenerator(generator));
   }
 
   private static TableDefinition withColumns(TableDefinition table, TableSchema old) {

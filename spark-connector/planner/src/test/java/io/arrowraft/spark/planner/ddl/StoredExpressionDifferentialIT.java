@@ -2,6 +2,7 @@ package io.arrowraft.spark.planner.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.function.stored.CompiledExpression;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.types.CatalystValues;
 import io.arrowraft.spark.planner.types.SparkTypes;
@@ -12,13 +13,14 @@ import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.RowExpression;
+import io.arrowraft.table.SchemaEdit;
 import io.arrowraft.table.Struct;
 import io.arrowraft.table.TableName;
 import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.Variant;
+import io.arrowraft.table.change.SchemaStep;
 import io.arrowraft.table.codec.TableSchemaCodec;
 import io.arrowraft.table.error.ValueException;
-import io.arrowraft.table.evaluation.CompiledExpression;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DateTimeException;
@@ -260,10 +262,20 @@ class StoredExpressionDifferentialIT {
   }
 
   @Test
-  void parsesTheCaseMappingsOfMySqlAgain() {
-    String sql = "mysql_upper(mysql_lower(text))";
-    RowExpression stored = inZone("UTC", () -> stored(sql, DataType.STRING));
-    assertThat(ExpressionTranslator.sql(stored, TABLE)).isEqualTo(sql);
+  void declaredTextFollowsRenamedColumnsAndFields() {
+    RowExpression stored =
+        inZone(
+            "UTC",
+            () -> stored("concat('\ud83d\ude00 text', lower(TEXT), (pair.s))", DataType.STRING));
+    TableSchema renamed =
+        SchemaStep.edited(
+            TABLE,
+            List.of(
+                new SchemaEdit.RenameColumn("text", "a b"),
+                new SchemaEdit.EditField(List.of("pair"), new SchemaEdit.RenameColumn("s", "t"))));
+
+    assertThat(ExpressionTranslator.sql(stored, renamed))
+        .isEqualTo("concat('\ud83d\ude00 text', lower(`a b`), (pair.t))");
   }
 
   private Optional<String> difference(String sql, String zone, List<Object[]> rows) {
@@ -318,7 +330,7 @@ class StoredExpressionDifferentialIT {
         .orElseThrow();
   }
 
-  private static Object result(CompiledExpression ours, Object[] row) {
+  private static @Nullable Object result(CompiledExpression ours, Object[] row) {
     try {
       return ours.evaluate(row, null);
     } catch (ValueException failure) {

@@ -3,6 +3,7 @@ package io.arrowraft.sql.bind.mysql;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.bind.Planning;
 import io.arrowraft.sql.bind.StatementPlanner;
+import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.AggregateCalls;
 import io.arrowraft.sql.expression.mysql.EvaluationModes;
@@ -24,14 +25,17 @@ import io.arrowraft.sql.plan.PlannedStatement;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.SessionQuery;
 import io.arrowraft.sql.session.SqlMode;
+import io.arrowraft.table.TableSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.types.DoubleType;
 import scala.Option;
 
@@ -182,5 +186,28 @@ public final class MySqlPlanner implements StatementPlanner {
       Expression bound = new ExpressionBinder(queries, new QueryBlock(Scope.EMPTY)).value(value);
       return queries.optimize(QueryBinder.tableOf(List.of(List.of(conversion.apply(bound)))));
     };
+  }
+
+  /**
+   * Binds an expression on the columns of a table as a strict {@code UPDATE} would, and applies
+   * their collations. The table need not exist.
+   */
+  public static Expression bindOnRow(
+      Planning planning, TableSchema table, Expr value, UnaryOperator<Expression> conversion) {
+    EvaluationModes.set(
+        /* strict= */ true,
+        /* reportsDivision= */ true,
+        planning.hasMode(SqlMode.NO_UNSIGNED_SUBTRACTION));
+    LogicalPlan rows =
+        new SqlTable(table, Optional.empty(), false, OptionalLong.empty()).relation();
+    QueryBlock block = new QueryBlock(Scope.EMPTY);
+    block.setColumns(FromColumns.of(table.namespace(), table.name(), Trees.list(rows.output())));
+    block.enter(Clause.VALUES);
+    Expression bound =
+        conversion.apply(new ExpressionBinder(new QueryBinder(planning), block).value(value));
+    return planning
+        .collated(new Project(Trees.seq(List.of(PlanTrees.alias(bound, "value"))), rows))
+        .expressions()
+        .head();
   }
 }

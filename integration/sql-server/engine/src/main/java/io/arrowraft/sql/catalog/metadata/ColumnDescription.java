@@ -136,7 +136,12 @@ public record ColumnDescription(
    * Adapts an expression that Spark or Java has declared. In MySQL, {@code length} counts bytes.
    */
   private static String ofSpark(RowExpression expression, TableSchema table) {
-    String text = ExpressionSql.of(expression, table.columns());
+    String declared = ExpressionSql.of(expression, table.columns());
+    // MySQL would read Spark's concatenation as OR.
+    String text =
+        declared.contains("||")
+            ? ExpressionSql.ofTranslation(expression, table.columns())
+            : declared;
     return NameReference.replaceAll(
         SqlText.parse(text, Dialect.SPARK), reference -> mySqlSpelling(reference, table));
   }

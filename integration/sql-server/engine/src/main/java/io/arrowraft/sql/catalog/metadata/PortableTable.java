@@ -4,7 +4,6 @@ import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.collation.name.MySqlCollations;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
-import io.arrowraft.table.ExpressionSql;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableConstraint;
 import io.arrowraft.table.TableConstraint.ForeignKey;
@@ -87,7 +86,7 @@ public final class PortableTable {
         column
             .generator()
             .flatMap(ColumnGenerator::formula)
-            .filter(formula -> isOfMySql(formula, table))
+            .filter(RowExpression::isOfMySql)
             .isPresent();
     // MySQL allows one AUTO_INCREMENT column, which must start a key.
     Optional<String> counter =
@@ -124,10 +123,6 @@ public final class PortableTable {
   /** Returns whether MySQL stores a column in latin1, whereas it can hold any character here. */
   public static boolean isLatin1(Column column) {
     return column.collation().filter(each -> each.sqlName().startsWith("latin1_")).isPresent();
-  }
-
-  private static boolean isOfMySql(RowExpression expression, TableSchema table) {
-    return ExpressionSql.mysqlText(expression, table.columns()).isPresent();
   }
 
   /**
@@ -245,7 +240,7 @@ public final class PortableTable {
                       || actions.onUpdate() == ReferentialAction.CASCADE)
           .ifPresent(actions -> assigned.addAll(key.columnIds()));
     }
-    return isOfMySql(check, table) && !check.readsAny(assigned);
+    return check.isOfMySql() && !check.readsAny(assigned);
   }
 
   /**

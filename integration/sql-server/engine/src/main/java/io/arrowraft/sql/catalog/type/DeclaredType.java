@@ -2,16 +2,13 @@ package io.arrowraft.sql.catalog.type;
 
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.sql.parser.text.Quotations;
-import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.MySqlType;
+import io.arrowraft.table.MySqlTypeLimits;
 import io.arrowraft.table.TableConstraint;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
@@ -33,23 +30,18 @@ import org.apache.spark.sql.types.VarcharType;
  * @param arguments as SQL literals
  * @param zerofill whether numbers are printed with leading zeros; implies {@code unsigned}
  */
-public record DeclaredType(
-    String name, List<String> arguments, boolean unsigned, boolean zerofill) {
+public record DeclaredType(String name, List<String> arguments, boolean unsigned, boolean zerofill)
+    implements MySqlTypeLimits {
 
   public static final int CHARACTER_BYTES_MAX = 4;
 
   /** A wide decimal drops fractional digits to keep this many integer digits. */
   private static final int INTEGER_DIGITS_KEPT = 20;
 
-  private static final String UNSIGNED = " unsigned";
   private static final String ZEROFILL = " zerofill";
   private static final String METADATA_KEY = "mysql.type";
   private static final String RANGE_CHECK_PREFIX = "valid_type_of_";
-  private static final Map<String, Integer> INTEGER_BITS =
-      Map.of("tinyint", 8, "smallint", 16, "mediumint", 24, "int", 32, "bigint", 64);
-  private static final Set<String> WITH_SECONDS = Set.of("time", "datetime", "timestamp");
-  private static final Map<String, Long> SIZE_PREFIXES =
-      Map.of("tiny", 255L, "", 65_535L, "medium", 16_777_215L, "long", 4_294_967_295L);
+
   private static final DataType TIME =
       DataTypes.createDayTimeIntervalType(DayTimeIntervalType.HOUR(), DayTimeIntervalType.SECOND());
 
@@ -158,19 +150,6 @@ public record DeclaredType(
       case "variant" -> named("json");
       default -> named(SparkTypes.scalarFromSpark(type).isPresent() ? name : type.sql());
     };
-  }
-
-  /** Returns the type as MySQL prints it. */
-  public String sql() {
-    return name
-        + (arguments.isEmpty() ? "" : "(" + String.join(",", arguments) + ")")
-        + (unsigned ? UNSIGNED : "")
-        + (zerofill ? ZEROFILL : "");
-  }
-
-  /** Returns whether this is a {@code DECIMAL} with more digits than its stored type. */
-  public boolean isWideDecimal() {
-    return name.equals("decimal") && precision() > DecimalType.MAX_PRECISION();
   }
 
   /** Returns the type that stores a decimal: {@code DECIMAL(38,18)} for {@code DECIMAL(65,30)}. */
@@ -288,57 +267,8 @@ public record DeclaredType(
         && constraint.name().startsWith(RANGE_CHECK_PREFIX);
   }
 
-  /** Returns a numeric argument, or {@code otherwise} if there is none. */
-  public int argument(int position, int otherwise) {
-    return position < arguments.size() ? Integer.parseInt(arguments.get(position)) : otherwise;
-  }
-
   public boolean isText() {
     return name.endsWith("char") || name.endsWith("text") || hasMembers();
-  }
-
-  /** Returns whether this is an ENUM or a SET. */
-  public boolean hasMembers() {
-    return name.equals("enum") || name.equals("set");
-  }
-
-  /** Returns the values that an ENUM or a SET declares. */
-  public List<String> members() {
-    return Quotations.stringsIn(SqlText.parse(String.join(",", arguments)));
-  }
-
-  /** Returns whether the type can be unsigned. */
-  public boolean isNumber() {
-    return INTEGER_BITS.containsKey(name) || name.equals("decimal") || isFloating();
-  }
-
-  private boolean isFloating() {
-    return name.equals("float") || name.equals("double");
-  }
-
-  /** Returns the size of an integer type or of a BIT, and 0 for other types. */
-  public int bits() {
-    return name.equals("bit") ? argument(0, 1) : INTEGER_BITS.getOrDefault(name, 0);
-  }
-
-  /** Returns the largest value of a FLOAT or DOUBLE. */
-  public double floatingMax() {
-    double max = name.equals("float") ? Float.MAX_VALUE : Double.MAX_VALUE;
-    return scale() == null
-        ? max
-        : Math.min(max, Math.pow(10, precision() - scale()) - Math.pow(10, -scale()));
-  }
-
-  /** Returns the display width of a number. */
-  public int width() {
-    int sign = unsigned ? 0 : 1;
-    return switch (name) {
-      case "decimal" -> precision() + sign + (scale() > 0 ? 1 : 0);
-      case "float", "double", "bit" -> precision();
-      case "year" -> 4;
-      case "mediumint" -> argument(0, 8 + sign);
-      default -> argument(0, precision() + sign);
-    };
   }
 
   /** Returns how numbers are printed, unless they have their usual form. */
@@ -348,43 +278,5 @@ public record DeclaredType(
     return padded || rounded
         ? Optional.of(new NumberDisplay(rounded ? scale() : -1, padded ? width() : 0))
         : Optional.empty();
-  }
-
-  /** Returns the maximum length in characters or bytes, or null for other than string types. */
-  public Long length() {
-    if (name.endsWith("text") || name.endsWith("blob")) {
-      return SIZE_PREFIXES.get(name.substring(0, name.length() - "text".length()));
-    }
-    if (hasMembers()) {
-      LongStream lengths =
-          members().stream().mapToLong(value -> value.codePointCount(0, value.length()));
-      return name.equals("set") ? lengths.sum() + arguments.size() - 1 : lengths.max().orElse(0);
-    }
-    return name.endsWith("char") || name.endsWith("binary") ? Long.valueOf(argument(0, 1)) : null;
-  }
-
-  /** Returns the number of digits, or null for other than numeric types. */
-  public Integer precision() {
-    return switch (name) {
-      case "tinyint" -> 3;
-      case "smallint" -> 5;
-      case "mediumint" -> 7;
-      case "int" -> 10;
-      case "bigint" -> unsigned ? 20 : 19;
-      case "float" -> argument(0, 12);
-      case "double" -> argument(0, 22);
-      case "decimal", "bit" -> argument(0, 1);
-      default -> null;
-    };
-  }
-
-  /** Returns the number of digits after the decimal point, or null if it is not fixed. */
-  public Integer scale() {
-    return isNumber() && (!isFloating() || arguments.size() == 2) ? argument(1, 0) : null;
-  }
-
-  /** Returns the number of fractional digits of the seconds, or null if there are no seconds. */
-  public Integer timePrecision() {
-    return WITH_SECONDS.contains(name) ? argument(0, 0) : null;
   }
 }

@@ -148,7 +148,7 @@ final class ChangeExecution {
     RowUpdater updater =
         target.target().inputs().isEmpty()
             ? null
-            : new RowUpdater(context, writer, target.target().inputs());
+            : new RowUpdater(writer, target.target().inputs());
     List<Bytes> keys = List.copyOf(target.rows().keySet());
     for (int from = 0; from < keys.size(); from += StatementWriter.BATCH_ROWS) {
       List<Bytes> batch =

@@ -27,6 +27,7 @@ import org.apache.spark.sql.types.StructType;
 final class IngestedRows {
   private final StatementContext context;
   private final TableSchema table;
+  private final StatementTime time;
   private final RowStream source;
   private final StructType schema;
   private final ZoneId zone;
@@ -41,6 +42,7 @@ final class IngestedRows {
   IngestedRows(StatementContext context, TableSchema table, StructType schema, RowStream source) {
     this.context = context;
     this.table = table;
+    this.time = new StatementTime(context, table);
     this.source = source;
     this.schema = schema;
     this.zone = context.session().timeZone();
@@ -156,7 +158,7 @@ final class IngestedRows {
         values[positions[i]] = SparkValues.value(converted, 0, types[i], name);
       }
       QueryValues.requireDefaults(table, values);
-      Arrays.setAll(values, i -> StatementTime.ifDefault(values[i], context, table, i));
+      time.applyDefaults(values);
     } catch (RuntimeException failure) {
       throw WriteErrors.atRow(rowsRead, failure);
     }

@@ -186,7 +186,7 @@ final class InsertExecution {
     }
     Values assignments = upsert.values();
     if (updater == null) {
-      updater = new RowUpdater(context, writer, assignments.inputs());
+      updater = new RowUpdater(writer, assignments.inputs());
     }
     Optional<KeyedRow> changed;
     try (RowStream rows = queries.execute(assignments.query(), parameters, context)) {

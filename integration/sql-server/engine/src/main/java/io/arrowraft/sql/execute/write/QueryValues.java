@@ -1,12 +1,14 @@
 package io.arrowraft.sql.execute.write;
 
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.assign.Adjustments;
 import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.assign.Adjustments;
 import io.arrowraft.sql.expression.assign.ColumnConversion;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.plan.WritePlan.ColumnInput;
+import io.arrowraft.sql.session.SqlErrors;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
@@ -124,7 +126,11 @@ final class QueryValues implements Adjustments {
   }
 
   @Override
-  public void invalid(SqlError error, SqlError warning, String message) {
+  public void invalid(EvaluationError error, EvaluationError warning, String message) {
+    invalid(SqlErrors.errorOf(error), SqlErrors.errorOf(warning), message);
+  }
+
+  private void invalid(SqlError error, SqlError warning, String message) {
     if (!lenient) {
       throw error.exception("%s", message);
     }

@@ -104,9 +104,7 @@ final class RowInserter {
   void add(Object[] values) {
     context.checkCancelled();
     QueryValues.requireDefaults(table, values);
-    for (int i = 0; i < values.length; i++) {
-      values[i] = StatementTime.ifDefault(values[i], context, table, i);
-    }
+
     drafts.add(batch.draft(values));
   }
 

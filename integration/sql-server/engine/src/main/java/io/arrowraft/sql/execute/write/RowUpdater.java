@@ -2,7 +2,6 @@ package io.arrowraft.sql.execute.write;
 
 import io.arrowraft.rows.KeyedRow;
 import io.arrowraft.sql.plan.WritePlan.ColumnInput;
-import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.NestedValues;
 import java.util.Arrays;
 import java.util.List;
@@ -10,12 +9,12 @@ import java.util.Optional;
 
 /** Applies a list of assignments to rows. */
 final class RowUpdater {
-  private final StatementContext context;
+
   private final StatementWriter writer;
   private final int[] assigned;
 
-  RowUpdater(StatementContext context, StatementWriter writer, List<ColumnInput> inputs) {
-    this.context = context;
+  RowUpdater(StatementWriter writer, List<ColumnInput> inputs) {
+
     this.writer = writer;
     this.assigned = inputs.stream().mapToInt(ColumnInput::column).toArray();
   }
@@ -24,10 +23,7 @@ final class RowUpdater {
    * Returns a row with new values, or empty if they change nothing or are skipped. Does not write
    * the row.
    */
-  Optional<KeyedRow> changed(KeyedRow before, Object[] given) {
-    Object[] values = new Object[given.length];
-    Arrays.setAll(
-        values, i -> StatementTime.ifDefault(given[i], context, writer.schema(), assigned[i]));
+  Optional<KeyedRow> changed(KeyedRow before, Object[] values) {
     return writer
         .checked(() -> writer.batch().changed(before, assigned, values))
         .filter(after -> !isSame(before, after));

@@ -1,60 +1,52 @@
 package io.arrowraft.sql.execute.write;
 
-import io.arrowraft.sql.catalog.type.DeclaredType;
+import io.arrowraft.function.stored.RowRules;
+import io.arrowraft.function.stored.WriteContext;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableSchema;
-import io.arrowraft.table.evaluation.CompiledExpression;
-import io.arrowraft.table.evaluation.WriteContext;
-import java.time.Instant;
-import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 
 /**
- * The value of {@code CURRENT_TIMESTAMP} for a column. It equals {@code NOW(digits)} in the same
- * statement, so a client finds the row again by the value that it was shown.
+ * Evaluates defaults such as {@code CURRENT_TIMESTAMP} with the time and the zone of a statement,
+ * for rows that are not written through its transaction.
  */
 final class StatementTime {
-  private static final long[] MICROS_PER_UNIT = {1_000_000, 100_000, 10_000, 1_000, 100, 10, 1};
+  private final RowRules rules;
+  private final WriteContext clock;
+  private final int[] positions;
 
-  private StatementTime() {}
-
-  private static Instant now(StatementContext context, Column column) {
-    Integer digits = DeclaredType.of(column).timePrecision();
-    long micros = context.startMicros();
-    return DateTimeUtils.microsToInstant(
-        digits == null ? micros : micros - micros % MICROS_PER_UNIT[digits]);
+  StatementTime(StatementContext context, TableSchema table) {
+    this.rules = new RowRules(table);
+    this.clock =
+        new WriteContext(
+            DateTimeUtils.microsToInstant(context.startMicros()),
+            UUID::randomUUID,
+            Optional.of(context.session().timeZone()));
+    this.positions =
+        IntStream.range(0, table.columns().size())
+            .filter(i -> readsOnlyClock(table.columns().get(i)))
+            .toArray();
   }
 
-  /**
-   * Evaluates a default that reads the clock, in the session's time zone, if {@code value} requests
-   * it. Otherwise returns the value. The client would use the start of the transaction, and the
-   * zone in which the default was declared.
-   */
-  static Object ifDefault(Object value, StatementContext context, TableSchema table, int position) {
-    Column column = table.columns().get(position);
-    if (!ColumnValue.DEFAULT.equals(value)
-        || !(column.generator().orElse(null) instanceof ColumnGenerator.Default given)
-        || given.expression().nodes().noneMatch(StatementTime::readsClock)) {
-      return value;
+  private static boolean readsOnlyClock(Column column) {
+    return column.generator().orElse(null) instanceof ColumnGenerator.Default given
+        && !given.expression().readsColumns()
+        && given.expression().nodes().noneMatch(RowExpression.uuid()::equals);
+  }
+
+  /** Replaces {@link ColumnValue#DEFAULT} in the columns that have such a default. */
+  void applyDefaults(Object[] values) {
+    for (int position : positions) {
+      if (ColumnValue.DEFAULT.equals(values[position])) {
+        values[position] = rules.evaluate(position, values, clock);
+      }
     }
-    RowExpression formula =
-        given.expression() instanceof RowExpression.InTimeZone zoned
-            ? zoned.operand()
-            : given.expression();
-    return CompiledExpression.of(formula.inTimeZone(context.session().timeZone()), List.of())
-        .evaluate(new Object[0], new WriteContext(now(context, column), UUID::randomUUID));
-  }
-
-  private static boolean readsClock(RowExpression node) {
-    return node instanceof RowExpression.Call call
-        && switch (call.operator()) {
-          case CURRENT_TIMESTAMP, LOCAL_TIMESTAMP, CURRENT_DATE -> true;
-          default -> false;
-        };
   }
 }

@@ -2,16 +2,24 @@ package io.arrowraft.sql.expression.assign;
 
 import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.assign.Adjustments;
+import io.arrowraft.function.assign.ValueConverter;
+import io.arrowraft.function.assign.ZeroDateMode;
 import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.limit.ConstantCall;
+import io.arrowraft.sql.expression.limit.SqlConditions;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.session.SessionState;
+import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -32,28 +40,20 @@ import org.apache.spark.sql.types.StringType;
  */
 public final class ColumnConversion {
   private final Column column;
-  private final Target target;
+  private final DeclaredType declared;
+  private final DataType type;
 
   /** Null for JSON and for Spark's own types, which the operand converts. */
-  private final Converter converter;
+  private final ValueConverter converter;
 
   /** Uses only the session's time zone and {@code sql_mode}, so a cached plan can keep it. */
   public ColumnConversion(Column column, SessionState session) {
     this.column = column;
-    DeclaredType declared = DeclaredType.of(column);
-    DataType type = SqlTable.valueTypeOf(column).asNullable();
-    this.target = new Target(column.name(), declared, type, column.collation());
-    if (isNumber(type)) {
-      converter = new NumberConverter(target);
-    } else if (declared.hasMembers()) {
-      converter = new MemberConverter(target);
-    } else if (isString(type) && declared.length() != null) {
-      converter = new StringConverter(target);
-    } else if (type instanceof DatetimeType) {
-      converter = new DateConverter(target, session.timeZone(), session.modes());
-    } else {
-      converter = target.is("time") ? new TimeConverter(target) : null;
-    }
+    this.declared = DeclaredType.of(column);
+    this.type = SqlTable.valueTypeOf(column).asNullable();
+    Set<ZeroDateMode> modes = EnumSet.allOf(ZeroDateMode.class);
+    modes.removeIf(mode -> !session.modes().contains(SqlMode.valueOf(mode.name())));
+    this.converter = ValueConverter.of(column, session.timeZone(), modes).orElse(null);
   }
 
   private static boolean isNumber(DataType type) {
@@ -68,24 +68,21 @@ public final class ColumnConversion {
   public Expression operand(Expression value) {
     DataType from = value.dataType();
     if (converter == null || from instanceof NullType) {
-      return MySqlFunctions.assign(value, target.type());
-    } else if (converter instanceof NumberConverter) {
+      return MySqlFunctions.assign(value, type);
+    } else if (isNumber(type)) {
       return numericOperand(value);
-    } else if (converter instanceof StringConverter || converter instanceof MemberConverter) {
-      boolean numbered = isNumber(from) && converter instanceof MemberConverter;
+    } else if (isString(type)) {
+      boolean numbered = isNumber(from) && declared.hasMembers();
       return isString(from) || numbered ? value : text(value);
-    } else if (converter instanceof DateConverter
-        && (isNumber(from) || from instanceof DatetimeType)) {
+    } else if (type instanceof DatetimeType && (isNumber(from) || from instanceof DatetimeType)) {
       return value;
     }
-    return isString(from) || isNumber(from)
-        ? text(value)
-        : MySqlFunctions.assign(value, target.type());
+    return isString(from) || isNumber(from) ? text(value) : MySqlFunctions.assign(value, type);
   }
 
   private Expression numericOperand(Expression value) {
     DataType from = value.dataType();
-    if (WideDecimals.isWide(value) && target.declared().isNumber()) {
+    if (WideDecimals.isWide(value) && declared.isNumber()) {
       return WideDecimals.unroundedText(value);
     } else if (isNumber(from)
         || DeclaredType.of(value).filter(DeclaredType::hasMembers).isPresent()) {
@@ -93,7 +90,7 @@ public final class ColumnConversion {
     } else if (from instanceof StringType) {
       return value;
     } else if (from instanceof BinaryType) {
-      if (target.is("bit")) {
+      if (declared.name().equals("bit")) {
         return value;
       }
       // 0x41 is 65. Other bytes are parsed like a string, and not as a double, which would lose
@@ -102,11 +99,11 @@ public final class ColumnConversion {
           ? MySqlFunctions.number(value)
           : text(value);
     } else if (from instanceof DatetimeType) {
-      return target.is("year")
+      return declared.name().equals("year")
           ? MySqlFunctions.call("year", List.of(value))
           : MySqlFunctions.number(value);
     }
-    return MySqlFunctions.assign(value, target.type());
+    return MySqlFunctions.assign(value, type);
   }
 
   private static Expression text(Expression value) {
@@ -115,13 +112,19 @@ public final class ColumnConversion {
 
   /** Converts the value of an operand. Both values have the client's Java types, or are null. */
   public Object apply(Object operand, Adjustments adjustments) {
-    return operand == null || converter == null ? operand : converter.convert(operand, adjustments);
+    try {
+      return operand == null || converter == null
+          ? operand
+          : converter.convert(operand, adjustments);
+    } catch (EvaluationException invalid) {
+      throw SqlConditions.of(invalid);
+    }
   }
 
   /** Like {@link #apply}, for an operand in Catalyst's representation. */
   public Object apply(Object operand, DataType type, Adjustments adjustments) {
     return apply(
-        SparkValues.value(new GenericInternalRow(new Object[] {operand}), 0, type, target.name()),
+        SparkValues.value(new GenericInternalRow(new Object[] {operand}), 0, type, column.name()),
         adjustments);
   }
 
@@ -147,7 +150,7 @@ public final class ColumnConversion {
   }
 
   DataType type() {
-    return target.type();
+    return type;
   }
 
   /** Returns the value that replaces a missing one in a {@code NOT NULL} column. */
@@ -162,6 +165,6 @@ public final class ColumnConversion {
 
   @Override
   public String toString() {
-    return target.declared().sql();
+    return declared.sql();
   }
 }

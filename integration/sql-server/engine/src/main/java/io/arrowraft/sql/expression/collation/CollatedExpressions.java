@@ -14,16 +14,11 @@ import java.util.function.BiFunction;
 import org.apache.spark.sql.catalyst.expressions.BinaryComparison;
 import org.apache.spark.sql.catalyst.expressions.Concat;
 import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
-import org.apache.spark.sql.catalyst.expressions.CreateStruct;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.FindInSet;
-import org.apache.spark.sql.catalyst.expressions.GetStructField;
 import org.apache.spark.sql.catalyst.expressions.Greatest;
-import org.apache.spark.sql.catalyst.expressions.If;
 import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.InSubquery;
-import org.apache.spark.sql.catalyst.expressions.IsNull;
-import org.apache.spark.sql.catalyst.expressions.KnownNullable;
 import org.apache.spark.sql.catalyst.expressions.Least;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -46,7 +41,6 @@ import org.apache.spark.sql.catalyst.expressions.aggregate.Min;
 import org.apache.spark.sql.catalyst.expressions.aggregate.MinBy;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.types.DataTypes;
-import scala.Option;
 
 /** Rewrites the expressions that compare, order or search strings. */
 record CollatedExpressions(Derivations collations) {
@@ -212,21 +206,12 @@ record CollatedExpressions(Derivations collations) {
     return found;
   }
 
-  /**
-   * Compares pairs of a sort key and its string. A NULL must remain NULL, so that it is skipped.
-   */
   private static Expression extreme(Expression node, Collation collation) {
-    Expression best =
-        node.mapChildren(
-            text -> {
-              Expression pair =
-                  CreateStruct.create(
-                      seq(
-                          List.of(
-                              new KnownNullable(CollationCalls.sortKeyOf(text, collation)),
-                              new KnownNullable(text))));
-              return new If(new IsNull(text), new Literal(null, pair.dataType()), pair);
-            });
-    return new GetStructField(best, 1, Option.empty());
+    List<Expression> arguments = new ArrayList<>(list(node.children()));
+    arguments.add(0, CollationCalls.name(collation));
+    return LibraryCall.of(
+        node instanceof Greatest ? "collated_greatest" : "collated_least",
+        node.dataType(),
+        arguments);
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a stored expression is rejected unless it has the same value as in a query. */
+/** Checks that a stored expression has the same value as in a query. */
 class StoredMeaningsTest {
   private static final String COLUMNS =
       "id INT PRIMARY KEY, n INT, p DECIMAL(10, 2), x DOUBLE, s VARCHAR(20), b BOOL, d DATETIME(6), j JSON";
@@ -86,6 +86,23 @@ class StoredMeaningsTest {
       TEXT j->'$.bb[0]'
       TEXT json_type(j)
       INT json_length(j)
+      BOOL s REGEXP '^[[:digit:]]+$'
+      TEXT regexp_replace(s, '\\\\s|\\\\b\\\\w', '_')
+      BOOL round(x) >= 1
+      BOOL j->'$.a' = 'é'
+      BOOL (n, s) = (0, 'ABC')
+      BOOL s COLLATE utf8mb4_bin = 'ABC'
+      BIGINT x * 3
+      TEXT n / 2
+      TEXT lpad(s, 5, '')
+      TEXT concat(s, d, x)
+      TEXT greatest(s, 'B')
+      FLOAT(5,1) p
+      BINARY(20) s
+      CHAR(20) s
+      ENUM('a','b') 1 + b
+      TIME(2) d
+      JSON json_set(j, '$.n', n)
       """
           .lines()
           .toList();
@@ -123,15 +140,8 @@ class StoredMeaningsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "CHECK (s REGEXP '^[[:digit:]]+$')",
-        "CHECK (s NOT REGEXP '\\\\s')",
-        "CHECK (round(x) >= 1)",
-        "CHECK (j->'$.a' = 'x')",
-        "c INT AS (x * 3)",
-        "c TEXT AS (n / 2)",
-        "c TEXT AS (lpad(s, 5, ''))",
-        "c TEXT AS (concat(s, d))",
-        "c DOUBLE AS (power(x, 0.5))",
+        "CHECK (s REGEXP '[[:punct:]]')",
+        "CHECK ('a' REGEXP s)",
         "c TEXT DEFAULT (database())"
       })
   void rejectsWhatDiffersFromAQuery(String element) {
@@ -175,6 +185,73 @@ class StoredMeaningsTest {
           "CREATE TABLE u LIKE t",
           "INSERT INTO u (y) VALUES (2.5)");
       assertThat(sql.rows("SELECT r FROM u")).containsExactly("3.0");
+    }
+  }
+
+  @Test
+  void storesHashesUuidsAndDefaultsThatReadColumns() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run(
+          "CREATE TABLE t (id BINARY(16) PRIMARY KEY DEFAULT (uuid_to_bin(uuid())), b DECIMAL(3,1) DEFAULT (a / 4), c INT DEFAULT (b * 10), a INT, url TEXT, h BINARY(16) AS (unhex(md5(url))) STORED, UNIQUE (h))",
+          "INSERT INTO t (a, url) VALUES (1, 'a'), (2, NULL)",
+          "UPDATE t SET a = 8, b = DEFAULT WHERE a = 2",
+          "ALTER TABLE t ADD e INT DEFAULT (a + 1)");
+
+      assertThat(sql.rows("SELECT concat_ws(' ', length(id), b, c, e, hex(h)) FROM t ORDER BY a"))
+          .containsExactly("16 0.3 3 2 0CC175B9C0F1B6A831C399E269772661", "16 2.0 5 9");
+    }
+  }
+
+  @Test
+  void onlyLocalClocksFollowTheZoneOfTheWriter() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run(
+          "SET time_zone = 'UTC'",
+          "CREATE TABLE t (utc DATETIME DEFAULT (utc_timestamp()), due DATETIME DEFAULT (now() + INTERVAL 1 HOUR))",
+          "SET time_zone = '+05:00'",
+          "INSERT INTO t VALUES ()");
+
+      assertThat(sql.rows("SELECT timestampdiff(HOUR, utc, due) FROM t")).containsExactly("6");
+    }
+  }
+
+  @Test
+  void followsTheCollationsAndMembersOfAlteredColumns() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run(
+          "CREATE TABLE t (s TEXT, e ENUM('x','y'), a INT AS (s = 'A'), n INT AS (e + 0), CHECK (s <> 'B')) COLLATE utf8mb4_bin",
+          "INSERT INTO t (s, e) VALUES ('a', 'y')",
+          "ALTER TABLE t MODIFY e ENUM('w','x','y')",
+          "ALTER TABLE t CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_ai_ci");
+
+      assertThat(sql.rows("SELECT concat(a, n) FROM t")).containsExactly("13");
+      sql.fails(SqlError.CHECK_VIOLATED, "INSERT INTO t (s) VALUES ('b')");
+    }
+  }
+
+  @Test
+  void rejectsDisallowedFunctionsWithMySqlsErrors() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.fails(
+          SqlError.FUNCTION_IN_GENERATED_COLUMN, "CREATE TABLE t (a INT, b INT AS (a + rand()))");
+      sql.fails(SqlError.FUNCTION_IN_CHECK, "CREATE TABLE t (a DATE, CHECK (a < now()))");
+      sql.fails(SqlError.FUNCTION_IN_DEFAULT, "CREATE TABLE t (a INT DEFAULT (sleep(1)))");
+      sql.fails(SqlError.MISPLACED_AGGREGATE, "CREATE TABLE t (a INT, CHECK (sum(a) > 0))");
+      sql.fails(SqlError.UNKNOWN_FUNCTION, "CREATE TABLE t (a INT, CHECK (nope(a)))");
+      sql.fails(SqlError.UNSUPPORTED, "CREATE TABLE t (a INT, b TEXT DEFAULT (concat(a, user())))");
+    }
+  }
+
+  @Test
+  void sparksDialectCopiesAndEnforcesTheFunctionsOfMySql() {
+    try (TestSession sql = SqlFixture.session();
+        TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      sql.run(
+          "CREATE TABLE t (s TEXT, d INT DEFAULT (ord(s)), g TEXT AS (soundex(s)), CHECK (NOT is_ipv4(s)))");
+      spark.run("CREATE TABLE u LIKE t", "INSERT INTO u (s) VALUES ('Robert')");
+
+      assertThat(sql.rows("SELECT concat(d, g) FROM u")).containsExactly("82R163");
+      spark.fails(SqlError.CHECK_VIOLATED, "INSERT INTO u (s) VALUES ('1.2.3.4')");
     }
   }
 }

@@ -278,7 +278,7 @@ class CollationsTest {
         .containsExactly("false|true");
     assertThat(collationsOf("u")).containsExactly("utf8mb4_bin", "utf8mb4_0900_ai_ci");
     sql.fails(
-        SqlError.INVALID_ARGUMENT,
+        SqlError.ILLEGAL_MIX_OF_COLLATIONS,
         "CREATE TABLE v (a TEXT, b TEXT COLLATE utf8mb4_general_ci, CHECK (a = b))");
     sql.run(
         "CREATE TABLE v (a TEXT, b TEXT COLLATE utf8mb4_general_ci)",

@@ -1,5 +1,6 @@
 package io.arrowraft.sql.replicate.schema;
 
+import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.number.MySqlDecimals;
 import io.arrowraft.sql.binlog.json.BinaryJsonDecoder;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
@@ -11,7 +12,6 @@ import io.arrowraft.table.ColumnValue;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.ZeroDates;
-import io.arrowraft.table.evaluation.RowRules;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.sql.ResultSet;
@@ -129,7 +129,7 @@ public final class SourceValues {
       } catch (DateTimeException | IllegalArgumentException invalid) {
         throw new TableException(
             "column %s has the value %s, which cannot be stored (%s). Update it",
-            column.name(), RowRules.abbreviated(text), invalid.getMessage());
+            column.name(), CanonicalValues.abbreviated(text), invalid.getMessage());
       }
     }
 

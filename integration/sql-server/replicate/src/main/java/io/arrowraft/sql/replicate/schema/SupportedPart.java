@@ -24,7 +24,7 @@ import java.util.function.Function;
 
 /**
  * The part of a {@code CREATE TABLE} that the SQL server accepts. For example, it lacks a {@code
- * FULLTEXT} index, and {@code g INT AS (crc32(a))} is an ordinary column.
+ * FULLTEXT} index, and {@code g BLOB AS (compress(a))} is an ordinary column.
  *
  * @param omissions describes what is missing, and why
  */

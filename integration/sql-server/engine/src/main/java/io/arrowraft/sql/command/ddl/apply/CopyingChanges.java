@@ -5,8 +5,10 @@ import io.arrowraft.client.data.TableDefinition.ColumnDefinition;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.table.Column;
+import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionBinder;
+import io.arrowraft.table.RowExpression;
 import io.arrowraft.table.TableConstraint;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +52,11 @@ public final class CopyingChanges {
         table,
         ColumnDefinition.of(
             original.hasDefaultExpression()
+                    && original
+                        .generator()
+                        .flatMap(ColumnGenerator::formula)
+                        .filter(RowExpression::readsColumns)
+                        .isEmpty()
                 ? column.withGenerator(original.generator().map(given -> given.map(binder::unbind)))
                 : column.withDefault(
                     source.table().identityOf(original).isPresent()

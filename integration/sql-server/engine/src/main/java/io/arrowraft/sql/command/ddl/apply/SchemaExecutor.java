@@ -7,6 +7,7 @@ import io.arrowraft.catalog.change.SchemaJob;
 import io.arrowraft.catalog.name.NameMatching;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.client.error.InvalidRequestException;
+import io.arrowraft.sql.bind.Planning;
 import io.arrowraft.sql.bind.mysql.MySqlPlanner;
 import io.arrowraft.sql.catalog.metadata.CatalogReader;
 import io.arrowraft.sql.catalog.metadata.InformationSchema;
@@ -158,6 +159,11 @@ public sealed class SchemaExecutor permits DetachedExecutor {
       InternalRow row = rows.next();
       return new SqlValue(row.isNullAt(0) ? null : InternalRow.copyValue(row.get(0, type)), type);
     }
+  }
+
+  /** Runs an action that binds expressions of MySQL's dialect in a time zone. */
+  public <T> T withPlanning(ZoneId zone, Function<Planning, T> action) {
+    return planner.withPlanning(SqlText.parse(""), zone, context, action);
   }
 
   private static SqlText requireQuery(SqlText text) {

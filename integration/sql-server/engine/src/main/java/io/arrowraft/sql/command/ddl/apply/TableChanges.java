@@ -53,7 +53,7 @@ public final class TableChanges {
   }
 
   /** Returns the name that a column has after the changes, or empty if they drop it. */
-  Optional<String> newNameOf(String former) {
+  public Optional<String> newNameOf(String former) {
     return schema.columns().stream()
         .filter(column -> former.equalsIgnoreCase(originalNames.get(column.id())))
         .map(Column::name)

@@ -3,6 +3,7 @@ package io.arrowraft.sql.command.ddl.apply;
 import io.arrowraft.catalog.stage.StageWriter;
 import io.arrowraft.catalog.stage.TableStage;
 import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.function.assign.Adjustments;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.SqlTable;
@@ -10,7 +11,6 @@ import io.arrowraft.sql.catalog.metadata.AutoIncrement;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.error.SqlError;
-import io.arrowraft.sql.expression.assign.Adjustments;
 import io.arrowraft.sql.expression.assign.ColumnConversion;
 import io.arrowraft.sql.parser.text.Dialect;
 import io.arrowraft.sql.parser.text.SqlText;
@@ -19,6 +19,7 @@ import io.arrowraft.sql.plan.QueryPlan;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
 import io.arrowraft.sql.session.SessionState;
+import io.arrowraft.sql.session.SqlErrors;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.Column;
@@ -133,7 +134,7 @@ record TableCopy(SchemaExecutor schemas, TableDefinition table, boolean altering
     Adjustments adjustments =
         SqlMode.isStrict(session.modes())
             ? Adjustments.REJECT
-            : (error, warning, message) -> session.warn(warning, message);
+            : (error, warning, message) -> session.warn(SqlErrors.errorOf(warning), message);
     Expression operand =
         ColumnConversion.evaluable(
                 conversion.operand(

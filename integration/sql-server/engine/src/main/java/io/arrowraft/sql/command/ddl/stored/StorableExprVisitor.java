@@ -1,7 +1,6 @@
 package io.arrowraft.sql.command.ddl.stored;
 
 import io.arrowraft.sql.command.ddl.apply.UnsupportedDdl;
-import io.arrowraft.sql.parser.tree.query.CollateExpression;
 import io.arrowraft.sql.parser.tree.query.DefaultOfColumn;
 import io.arrowraft.sql.parser.tree.query.ExistsPredicate;
 import io.arrowraft.sql.parser.tree.query.Expr;
@@ -10,11 +9,7 @@ import io.arrowraft.sql.parser.tree.query.FullTextMatch;
 import io.arrowraft.sql.parser.tree.query.GroupConcat;
 import io.arrowraft.sql.parser.tree.query.ProposedValue;
 import io.arrowraft.sql.parser.tree.query.QuantifiedComparison;
-import io.arrowraft.sql.parser.tree.query.RowConstructor;
 import io.arrowraft.sql.parser.tree.query.SubqueryValue;
-import io.arrowraft.sql.parser.tree.query.TimestampAddExpression;
-import io.arrowraft.sql.parser.tree.query.TimestampDiffExpression;
-import io.arrowraft.sql.parser.tree.query.TrimExpression;
 import io.arrowraft.sql.parser.tree.query.VariableAssignment;
 import io.arrowraft.sql.parser.tree.query.WindowCall;
 
@@ -71,11 +66,6 @@ abstract class StorableExprVisitor<R> implements ExprVisitor<R> {
   }
 
   @Override
-  public R visitRow(RowConstructor node) {
-    throw UnsupportedDdl.expression("a row");
-  }
-
-  @Override
   public R visitSubquery(SubqueryValue node) {
     throw UnsupportedDdl.expression("a subquery");
   }
@@ -93,25 +83,5 @@ abstract class StorableExprVisitor<R> implements ExprVisitor<R> {
   @Override
   public R visitFullTextMatch(FullTextMatch node) {
     throw UnsupportedDdl.expression("MATCH");
-  }
-
-  @Override
-  public R visitCollate(CollateExpression node) {
-    throw UnsupportedDdl.expression("COLLATE");
-  }
-
-  @Override
-  public R visitTimestampAdd(TimestampAddExpression node) {
-    throw UnsupportedDdl.expression("TIMESTAMPADD");
-  }
-
-  @Override
-  public R visitTimestampDiff(TimestampDiffExpression node) {
-    throw UnsupportedDdl.expression("TIMESTAMPDIFF");
-  }
-
-  @Override
-  public R visitTrim(TrimExpression node) {
-    throw UnsupportedDdl.expression("TRIM with FROM");
   }
 }

@@ -1,12 +1,12 @@
 package io.arrowraft.sql.command.ddl.stored;
 
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
-import io.arrowraft.sql.expression.mysql.MySqlCasts;
 import io.arrowraft.sql.parser.text.LiteralValue;
 import io.arrowraft.sql.parser.tree.query.ArithmeticExpression;
 import io.arrowraft.sql.parser.tree.query.BetweenPredicate;
 import io.arrowraft.sql.parser.tree.query.CastExpression;
 import io.arrowraft.sql.parser.tree.query.CastType;
+import io.arrowraft.sql.parser.tree.query.CollateExpression;
 import io.arrowraft.sql.parser.tree.query.ComparisonPredicate;
 import io.arrowraft.sql.parser.tree.query.Expr;
 import io.arrowraft.sql.parser.tree.query.ExtractExpression;
@@ -16,8 +16,12 @@ import io.arrowraft.sql.parser.tree.query.IsNullPredicate;
 import io.arrowraft.sql.parser.tree.query.LikePredicate;
 import io.arrowraft.sql.parser.tree.query.LogicalExpression;
 import io.arrowraft.sql.parser.tree.query.NotExpression;
+import io.arrowraft.sql.parser.tree.query.RowConstructor;
 import io.arrowraft.sql.parser.tree.query.SearchedCaseExpression;
 import io.arrowraft.sql.parser.tree.query.SimpleCaseExpression;
+import io.arrowraft.sql.parser.tree.query.TimestampAddExpression;
+import io.arrowraft.sql.parser.tree.query.TimestampDiffExpression;
+import io.arrowraft.sql.parser.tree.query.TrimExpression;
 import io.arrowraft.sql.parser.tree.query.TruthPredicate;
 import io.arrowraft.sql.parser.tree.query.UnaryExpression;
 import io.arrowraft.sql.parser.tree.query.WhenClause;
@@ -46,7 +50,7 @@ final class StoredExpressionFormatter extends StorableExprVisitor<Void> {
 
   private StoredExpressionFormatter() {}
 
-  /** Returns the operands of {@code RowOperator.MYSQL_TEXT} that hold the text. */
+  /** Returns the parts of {@link RowExpression.Declared#text}. */
   static List<RowExpression> format(Expr expression) {
     StoredExpressionFormatter formatter = new StoredExpressionFormatter();
     expression.accept(formatter);
@@ -69,6 +73,11 @@ final class StoredExpressionFormatter extends StorableExprVisitor<Void> {
 
   @Override
   public Void visitCall(Expr.Call node) {
+    if (node.name().equals("get_format")
+        && node.arguments().get(0) instanceof Expr.Constant first
+        && first.value() instanceof LiteralValue.Text keyword) {
+      return print("get_format(" + keyword.value() + ", ?)", node.arguments().get(1));
+    }
     text.append(node.name());
     return printList(node.arguments(), ",");
   }
@@ -153,7 +162,7 @@ final class StoredExpressionFormatter extends StorableExprVisitor<Void> {
 
   @Override
   public Void visitCast(CastExpression node) {
-    MySqlCasts.requireSupported(node.type());
+
     return print("cast(? as " + typeName(node.type()) + ")", node.value());
   }
 
@@ -165,6 +174,31 @@ final class StoredExpressionFormatter extends StorableExprVisitor<Void> {
   @Override
   public Void visitExtract(ExtractExpression node) {
     return print("extract(" + keyword(node.unit()) + " from ?)", node.value());
+  }
+
+  @Override
+  public Void visitRow(RowConstructor node) {
+    return printList(node.values(), ",");
+  }
+
+  @Override
+  public Void visitCollate(CollateExpression node) {
+    return print("(? collate " + SqlQuoting.identifier(node.collation()) + ")", node.value());
+  }
+
+  @Override
+  public Void visitTimestampAdd(TimestampAddExpression node) {
+    return print("timestampadd(" + node.unit() + ",?,?)", node.amount(), node.start());
+  }
+
+  @Override
+  public Void visitTimestampDiff(TimestampDiffExpression node) {
+    return print("timestampdiff(" + node.unit() + ",?,?)", node.start(), node.end());
+  }
+
+  @Override
+  public Void visitTrim(TrimExpression node) {
+    return print("trim(" + keyword(node.side()) + " ? from ?)", node.removed(), node.value());
   }
 
   /** Appends a template in which each {@code ?} stands for the next operand. */
@@ -207,7 +241,7 @@ final class StoredExpressionFormatter extends StorableExprVisitor<Void> {
     if (literal instanceof LiteralValue.Text string) {
       return "_utf8mb4" + SqlQuoting.string(string.value());
     } else if (literal instanceof LiteralValue.Binary binary) {
-      return "X'" + binary.hex().toLowerCase(Locale.ROOT) + "'";
+      return (binary.numeric() ? "X'" : "_binary X'") + binary.hex().toLowerCase(Locale.ROOT) + "'";
     } else if (literal instanceof LiteralValue.Int number) {
       return signed(Long.toString(number.value()));
     } else if (literal instanceof LiteralValue.Decimal number) {
@@ -229,7 +263,8 @@ final class StoredExpressionFormatter extends StorableExprVisitor<Void> {
 
   private static String typeName(CastType type) {
     if (type instanceof CastType.Char string) {
-      return withLength("char", string.length());
+      return withLength("char", string.length())
+          + string.characterSet().map(name -> " charset " + name).orElse("");
     } else if (type instanceof CastType.Binary binary) {
       return withLength("binary", binary.length());
     } else if (type instanceof CastType.Decimal decimal) {

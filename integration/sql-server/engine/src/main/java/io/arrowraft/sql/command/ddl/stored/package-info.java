@@ -1,10 +1,7 @@
 /**
- * Translates the defaults, checks and generated columns of MySQL's dialect to row expressions,
- * which are stored in a schema. Start with {@code StoredValues}.
- *
- * <p>A stored expression has MySQL's value for every writer, including Spark and the Java client.
- * An expression without such a translation, as in {@code CHECK (crc32(a) < 5)}, is rejected.
- *
- * <p>Every object belongs to one statement.
+ * Creates the stored form of MySQL's defaults, generated columns and checks. {@link
+ * io.arrowraft.sql.command.ddl.stored.StoredValues} binds {@code CHECK (price > 0)} as a query
+ * would, translates the result to operators and library calls, and keeps the text for {@code SHOW
+ * CREATE TABLE}.
  */
 package io.arrowraft.sql.command.ddl.stored;

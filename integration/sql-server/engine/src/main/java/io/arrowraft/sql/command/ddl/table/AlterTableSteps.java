@@ -2,7 +2,9 @@ package io.arrowraft.sql.command.ddl.table;
 
 import io.arrowraft.sql.command.ddl.apply.DeclaredOptions;
 import io.arrowraft.sql.command.ddl.apply.ElementNames;
+import io.arrowraft.sql.command.ddl.apply.SchemaExecutor;
 import io.arrowraft.sql.command.ddl.apply.SchemaStatement;
+import io.arrowraft.sql.command.ddl.apply.TableChanges;
 import io.arrowraft.sql.command.ddl.apply.UnsupportedDdl;
 import io.arrowraft.sql.command.ddl.table.ElementSpec.ColumnSpec;
 import io.arrowraft.sql.parser.tree.QualifiedName;
@@ -58,13 +60,15 @@ public final class AlterTableSteps implements AlterAction.Visitor<List<AlterTabl
     return SchemaStatement.of(
         schemas -> {
           newName.ifPresent(target -> schemas.requireRenamable(name, target));
-          schemas.alter(name, changes -> applyAll(steps, new MySqlAlteration(changes, schemas)));
+          schemas.alter(name, changes -> applyAll(steps, changes, schemas));
           newName.ifPresent(target -> schemas.rename(name, target));
         });
   }
 
-  private static void applyAll(List<Step> steps, MySqlAlteration table) {
+  private static void applyAll(List<Step> steps, TableChanges changes, SchemaExecutor schemas) {
+    MySqlAlteration table = new MySqlAlteration(changes, schemas);
     steps.forEach(step -> step.change().accept(table));
+    new DependentExpressions(table, changes, schemas).retranslate();
   }
 
   private List<Step> orderedSteps(AlterTable statement) {

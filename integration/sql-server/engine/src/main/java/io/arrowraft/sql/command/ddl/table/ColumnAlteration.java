@@ -2,6 +2,7 @@ package io.arrowraft.sql.command.ddl.table;
 
 import io.arrowraft.catalog.change.SchemaChange;
 import io.arrowraft.client.data.TableDefinition;
+import io.arrowraft.function.stored.RowRules;
 import io.arrowraft.spark.planner.ddl.CreateTableTranslator;
 import io.arrowraft.spark.planner.options.TableProperty;
 import io.arrowraft.spark.planner.types.SparkTypes;
@@ -33,7 +34,6 @@ import io.arrowraft.table.TableSchema;
 import io.arrowraft.table.TextType;
 import io.arrowraft.table.change.SchemaStep;
 import io.arrowraft.table.collation.Collation;
-import io.arrowraft.table.evaluation.RowRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +115,7 @@ record ColumnAlteration(MySqlAlteration keys, TableChanges changes, SchemaExecut
   }
 
   private StoredValues values() {
-    return new StoredValues(schemas, table().columns());
+    return new StoredValues(schemas, table());
   }
 
   /** Gives a column a new definition, and adds its inline constraints. */

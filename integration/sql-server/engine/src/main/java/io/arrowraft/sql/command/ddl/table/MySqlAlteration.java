@@ -107,11 +107,13 @@ public final class MySqlAlteration {
           index.columns().stream().takeWhile(part -> !index.descending().contains(part)).toList();
       ImplicitIndexes.supersededBy(changes, ascending).forEach(name -> dropIndex(name, false));
     } else if (element instanceof ConditionSpec check) {
-      addCheck(
+      String name =
           check
               .name()
-              .orElseGet(() -> ElementNames.numbered(table().name() + "_chk_", constraintNames())),
-          new StoredValues(schemas, table().columns()).check(check.condition()),
+              .orElseGet(() -> ElementNames.numbered(table().name() + "_chk_", constraintNames()));
+      addCheck(
+          name,
+          new StoredValues(schemas, table()).check(name, check.condition()),
           check.enforced());
     } else if (element instanceof CheckSpec check) {
       apply(
@@ -130,7 +132,7 @@ public final class MySqlAlteration {
     }
   }
 
-  private void addCheck(String name, RowExpression condition, boolean enforced) {
+  void addCheck(String name, RowExpression condition, boolean enforced) {
     changes.add(
         new SchemaChange.AddConstraint(
             new TableConstraint.Check(

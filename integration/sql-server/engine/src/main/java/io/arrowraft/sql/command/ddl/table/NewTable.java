@@ -121,7 +121,7 @@ public record NewTable(List<ElementSpec> elements, DeclaredOptions options) {
     all(ConditionSpec.class).forEach(table::add);
     all(ForeignKeySpec.class).forEach(table::add);
     TableDefinition result = changes.addedTo(bare);
-    StoredValues values = new StoredValues(schemas, changes.schema().columns());
+    StoredValues values = new StoredValues(schemas, changes.schema());
     for (int i = 0; i < columns.size(); i++) {
       result =
           CopyingChanges.withColumn(
