@@ -1,5 +1,6 @@
 package io.arrowraft.coprocessor.read;
 
+import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.read.ReadFailedException.Code;
 import io.arrowraft.coprocessor.read.grpc.BatchFrame;
@@ -53,6 +54,8 @@ final class RegionTableReader implements TableReader {
   private final BatchDecoder decoder;
   private final CoprocessorSession session;
   private final BuildSideSender buildSides;
+  private final ScanSplits splits;
+  private final Plan plan;
 
   /** The remaining regions in delivery order. The first few have open streams. */
   private final ArrayDeque<RegionRead> regions = new ArrayDeque<>();
@@ -71,22 +74,25 @@ final class RegionTableReader implements TableReader {
   private final AtomicBoolean redirected = new AtomicBoolean();
   private volatile RegionStream awaited;
 
-  RegionTableReader(
+  /** The objects that all readers of a cluster share. */
+  record Shared(
       CoprocessorCalls calls,
       RpcMethod<Request, BatchFrame> method,
-      ReadRequest read,
-      BuildSideSender buildSides,
+      ScanSplits splits,
       TimeSource time,
       WaitStrategy waiting,
-      BufferAllocator allocator) {
-    this.calls = calls;
-    this.method = method;
+      BufferAllocator allocator) {}
+
+  RegionTableReader(Shared shared, ReadRequest read, BuildSideSender buildSides) {
+    this.calls = shared.calls();
+    this.method = shared.method();
+    this.splits = shared.splits();
+    this.time = shared.time();
+    this.waiting = shared.waiting();
     this.buildSides = buildSides;
+    this.plan = read.plan().plan();
     this.limits = read.limits();
     this.warnings = read.warnings();
-    this.streams = Math.min(limits.streamsFirst(), limits.streamsMax());
-    this.time = time;
-    this.waiting = waiting;
     this.request =
         new CoprocessorRequest(
             PlanRequest.REQUEST_TYPE,
@@ -96,10 +102,13 @@ final class RegionTableReader implements TableReader {
             read.routing(),
             read.query());
     this.session = await(calls.session(limits.retryTimeout()));
-    for (RegionRanges target : await(calls.regionsOf(read.ranges(), read.routing(), session))) {
-      regions.add(new RegionRead(target));
-    }
-    this.decoder = new BatchDecoder(read.plan().plan(), allocator);
+    List<RegionRanges> located = await(calls.regionsOf(read.ranges(), read.routing(), session));
+    splits
+        .divide(plan, located, limits.streamsMax())
+        .forEach(target -> regions.add(new RegionRead(target)));
+    int addedBySplits = regions.size() - located.size();
+    this.streams = Math.min(limits.streamsFirst() + addedBySplits, limits.streamsMax());
+    this.decoder = new BatchDecoder(plan, shared.allocator());
     try {
       openStreams();
     } catch (RuntimeException failure) {
@@ -241,6 +250,9 @@ final class RegionTableReader implements TableReader {
     } else {
       counters.arrived(frame);
       calls.observeConfVer(region.target().region(), envelope.getPlanDetails().getConfVer());
+      if (envelope.hasPlanDetails()) {
+        splits.observe(plan, region.target(), envelope.getPlanDetails());
+      }
       if (envelope.hasRange()) {
         warnings.addAll(warningsOf(envelope));
         region.covered(Bytes.copyOf(envelope.getRange().getEnd().toByteArray()), deliverable);

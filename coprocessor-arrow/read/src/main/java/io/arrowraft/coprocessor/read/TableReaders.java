@@ -16,11 +16,7 @@ import org.apache.arrow.memory.BufferAllocator;
  * transport caches the RPC method that this class defines.
  */
 public final class TableReaders {
-  private final CoprocessorCalls calls;
-  private final TimeSource time;
-  private final WaitStrategy waiting;
-  private final BufferAllocator allocator;
-  private final RpcMethod<Request, BatchFrame> method;
+  private final RegionTableReader.Shared shared;
   private final ConcurrentMap<BuildSideSender.Transfer, CompletableFuture<Void>> transfers =
       new ConcurrentHashMap<>();
 
@@ -37,22 +33,21 @@ public final class TableReaders {
   /** Creates a factory whose readers use a custom wait strategy. */
   public TableReaders(
       CoprocessorCalls calls, TimeSource time, WaitStrategy waiting, BufferAllocator allocator) {
-    this.calls = calls;
-    this.time = time;
-    this.waiting = waiting;
-    this.allocator = allocator;
-    this.method =
+    RpcMethod<Request, BatchFrame> method =
         new RpcMethod<>(
             CoprocessorCalls.STREAM.service(),
             CoprocessorCalls.STREAM.name(),
             CoprocessorCalls.STREAM.kind(),
             CoprocessorCalls.STREAM.requests(),
             new BatchFrameCodec(allocator));
+    shared =
+        new RegionTableReader.Shared(calls, method, new ScanSplits(), time, waiting, allocator);
   }
 
   /** Starts a read. Blocks until the first regions are located. */
   public TableReader open(ReadRequest request) {
-    BuildSideSender buildSides = new BuildSideSender(calls, method, request, waiting, transfers);
-    return new RegionTableReader(calls, method, request, buildSides, time, waiting, allocator);
+    BuildSideSender buildSides =
+        new BuildSideSender(shared.calls(), shared.method(), request, shared.waiting(), transfers);
+    return new RegionTableReader(shared, request, buildSides);
   }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -89,6 +90,29 @@ class RegionTableReaderTest {
       assertThat(reader.statistics().rowsReturned()).isEqualTo(100);
       assertThat(reader.statistics().retries()).isZero();
     }
+  }
+
+  @Test
+  void dividesARegionForAsLongAsItsStoreSuggestsIt() {
+    TableReaders readers = stores.readers(allocator);
+    ReadRequest count =
+        new ReadRequest(
+            PlanRequest.of(COUNT),
+            List.of(TableKeys.tableRange(ScriptedStores.TABLE)),
+            new Timestamp(1000),
+            ReadLimits.defaults());
+    Supplier<List<Long>> partialCounts =
+        () -> {
+          try (TableReader reader = readers.open(count)) {
+            return drain(reader);
+          }
+        };
+
+    stores.splitRows = List.of(20L, 50L);
+    assertThat(partialCounts.get()).containsExactly(100L);
+    stores.splitRows = List.of();
+    assertThat(partialCounts.get()).containsExactly(20L, 30L, 50L);
+    assertThat(partialCounts.get()).containsExactly(100L);
   }
 
   @Test

@@ -118,6 +118,9 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
   /** The store to which leaders redirect the requests that accept it, or 0. */
   volatile long chunkStore;
 
+  /** The rows at which the stores suggest dividing a plan. */
+  volatile List<Long> splitRows = List.of();
+
   ScriptedStores() {
     this("");
   }
@@ -447,6 +450,7 @@ final class ScriptedStores implements RpcClient, AutoCloseable {
         Response.newBuilder()
             .setPlanDetails(
                 PlanDetails.newBuilder()
+                    .addAllSplitKeys(splitRows.stream().map(Attempt::key).toList())
                     .setConfVer(regionContaining(Bytes.EMPTY).getRegionEpoch().getConfVer()))
             .setExecDetailsV2(
                 ExecDetailsV2.newBuilder()

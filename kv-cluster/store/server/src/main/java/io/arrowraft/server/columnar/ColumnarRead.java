@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reads a region's column chunks for one plan. Divides the plan's ranges into subranges, each read
@@ -240,6 +241,28 @@ public final class ColumnarRead {
     deltaRows += fill.deltaRows();
     bytes += fill.deltaBytes() + heldBytes * fill.chunkRows() / all;
     return fill.deltaBytes() + opened.header().rowBytes() * fill.chunkRows() / all;
+  }
+
+  /**
+   * Returns the keys that divide the table's chunks in this region into at most this many parts, of
+   * at least two chunks each.
+   */
+  public List<Bytes> splitKeys(int partsMax) {
+    List<Bytes> starts = new ArrayList<>();
+    KeyRange table = TableKeys.tableRange(plan.scan().tableId());
+    Optional<Chunk> next = tier.firstIn(regionId(), table);
+    while (next.isPresent()) {
+      KeyRange chunk = next.get().range();
+      starts.add(chunk.start());
+      next =
+          table
+              .intersection(new KeyRange(chunk.end(), Bytes.EMPTY))
+              .flatMap(beyond -> tier.firstIn(regionId(), beyond));
+    }
+    int parts = Math.min(partsMax, starts.size() / 2);
+    return IntStream.range(1, parts)
+        .mapToObj(part -> starts.get(part * starts.size() / parts))
+        .toList();
   }
 
   /** Returns the number of rows read so far from chunks and their deltas. */

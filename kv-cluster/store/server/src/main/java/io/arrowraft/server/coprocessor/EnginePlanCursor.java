@@ -22,6 +22,7 @@ import io.arrowraft.server.region.RegionErrors;
 import io.arrowraft.server.txn.ReadCancelledException;
 import io.arrowraft.table.error.CorruptRowException;
 import io.arrowraft.table.variant.UnsupportedVariantException;
+import java.util.List;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
@@ -173,6 +174,11 @@ final class EnginePlanCursor implements PlanCursor {
   @Override
   public WarningLog.Contents takeWarnings() {
     return warnings.drain();
+  }
+
+  @Override
+  public List<Bytes> splitKeys(int partsMax) {
+    return source.splitKeys(partsMax);
   }
 
   private void closeExecutor() {

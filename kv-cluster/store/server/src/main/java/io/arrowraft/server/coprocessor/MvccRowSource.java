@@ -19,6 +19,7 @@ import io.arrowraft.storage.mvcc.ScanResult;
 import io.arrowraft.storage.mvcc.ScanStatistics;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -264,6 +265,10 @@ final class MvccRowSource implements RowSource, AutoCloseable {
     boolean lacksChunks = chunks.filter(each -> each.lacksChunks(rowsRead)).isPresent();
     return new PlanCursor.Cost(
         rowsRead, read.scannedVersions() + fromChunks, bytes, fromChunks, bound, lacksChunks);
+  }
+
+  List<Bytes> splitKeys(int partsMax) {
+    return chunks.map(read -> read.splitKeys(partsMax)).orElse(List.of());
   }
 
   /** Returns the row buffers to the pool. They must not be accessed afterwards. */

@@ -2,8 +2,10 @@ package io.arrowraft.server.coprocessor;
 
 import com.google.protobuf.ByteString;
 import io.arrowraft.function.WarningLog;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.storage.mvcc.LockedKey;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -80,6 +82,11 @@ interface PlanCursor extends AutoCloseable {
   /** Returns the warnings since the previous call. */
   default WarningLog.Contents takeWarnings() {
     return WarningLog.Contents.EMPTY;
+  }
+
+  /** Returns the keys that divide the region's column chunks into at most this many parts. */
+  default List<Bytes> splitKeys(int partsMax) {
+    return List.of();
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.arrowraft.server.coprocessor;
 
 import io.arrowraft.function.Warning;
 import io.arrowraft.function.WarningLog;
+import com.google.protobuf.ByteString;
+import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.proto.coprocessor.PlanDetails;
 import io.arrowraft.proto.coprocessor.Response;
@@ -34,6 +36,15 @@ import java.util.function.Supplier;
 final class PlanExecution {
   /** Number of batches after which the worker yields to other plans. */
   private static final int BATCHES_PER_TURN = 8;
+
+  /** A plan that scans fewer rows is too short to divide among threads. */
+  private static final int SPLIT_ROWS_MIN = 1 << 16;
+
+  /**
+   * Each part of a divided plan may return all groups, so a plan must reduce its rows by this
+   * factor.
+   */
+  private static final int SPLIT_REDUCTION_MIN = 16;
 
   /** Dependencies of an execution. */
   record Callbacks(
@@ -316,6 +327,12 @@ final class PlanExecution {
             .setLacksChunks(cost.lacksChunks())
             .setFreshnessNs(freshnessNanos)
             .setConfVer(snapshot.region().getRegionEpoch().getConfVer());
+    if (shape.aggregates()
+        && cost.rowsFromChunks() >= Math.max(SPLIT_ROWS_MIN, rows * SPLIT_REDUCTION_MIN)) {
+      for (Bytes key : cursor.splitKeys(callbacks.scheduler().threads())) {
+        plan.addSplitKeys(ByteString.copyFrom(key.unsafeArray()));
+      }
+    }
     return withWarnings().setExecDetailsV2(execution).setPlanDetails(plan).build();
   }
 }

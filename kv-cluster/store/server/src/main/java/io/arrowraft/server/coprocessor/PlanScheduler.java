@@ -86,6 +86,10 @@ final class PlanScheduler {
     this.writingUntilNanos = lastCheckNanos;
   }
 
+  int threads() {
+    return threads;
+  }
+
   /**
    * Creates the scheduling state for a plan.
    *
