@@ -49,13 +49,7 @@ public final class BatchExecutor {
     this.source = source;
     meter = compiler.meter();
     input = RowBatch.of(types, budget);
-    PhysicalOperator last =
-        new PhysicalOperator(null) {
-          @Override
-          public void accept(RowBatch batch) {
-            output = batch;
-          }
-        };
+    PhysicalOperator last = PhysicalOperator.sink(batch -> output = batch);
     operators = Pipeline.operators(types, steps, last, tables, compiler, budget, probes);
     draining = operators.size();
   }

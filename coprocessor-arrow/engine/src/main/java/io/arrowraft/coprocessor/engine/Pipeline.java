@@ -189,7 +189,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
       if (step instanceof PlanStep.PartialAggregation aggregation) {
         aggregation.groupBy().forEach(each -> mark(each, needed));
         aggregation.aggregates().stream()
-            .flatMap(aggregate -> aggregate.argument().stream())
+            .flatMap(aggregate -> aggregate.inputs().stream())
             .forEach(each -> mark(each, needed));
         return needed;
       }

@@ -38,11 +38,7 @@ class OperatorsAgainstOracleTest {
   }
 
   private List<List<Object>> run(Plan plan, boolean ansi, int batchRows) {
-    PlanRequest request =
-        PlanRequest.of(plan)
-            .withAnsi(ansi)
-            .withBatchRowsMax(batchRows)
-            .withFloatingSumAllowed(true);
+    PlanRequest request = PlanRequest.of(plan).withAnsi(ansi).withBatchRowsMax(batchRows);
     return table.run(PlanCodec.decode(PlanCodec.encode(request)));
   }
 

@@ -28,14 +28,25 @@ public enum AggregateFunction {
   FIRST(9, "FIRST"),
   /**
    * The count, mean and sum of squared deviations of DOUBLE values, returned as a BINARY value of
-   * three big-endian doubles.
+   * three big-endian doubles. With a BINARY argument, it merges such results.
    */
   MOMENTS(10, "MOMENTS"),
   /**
-   * A HyperLogLog sketch of {@link ScalarFunction#HLL_REGISTER} values, returned as BINARY. Each
-   * byte is the maximum rank at that register index. Trailing zeros may be omitted.
+   * A HyperLogLog sketch of {@code hll_register} values, returned as BINARY. Each byte is the
+   * maximum rank at that register index. Trailing zeros may be omitted.
    */
-  HLL_SKETCH(11, "HLL_SKETCH");
+  HLL_SKETCH(11, "HLL_SKETCH"),
+  /**
+   * The argument, which may be NULL, of the row with the smallest {@link AggregateCall#ordering}.
+   * Rows whose ordering is NULL are ignored. As in Spark, the last row wins a tie.
+   */
+  MIN_BY(12, "MIN_BY"),
+  MAX_BY(13, "MAX_BY"),
+  /**
+   * Like {@link #MOMENTS}, but returns only the sum of squared deviations, as a DOUBLE, which is 0
+   * for no values. It completes a variance, and cannot be merged further.
+   */
+  SQUARED_DEVIATIONS(14, "SQUARED_DEVIATIONS");
 
   private final int code;
   private final String symbol;
@@ -51,6 +62,15 @@ public enum AggregateFunction {
 
   public String symbol() {
     return symbol;
+  }
+
+  public boolean hasOrdering() {
+    return this == MIN_BY || this == MAX_BY;
+  }
+
+  /** Returns whether the order of the rows can affect more than the rounding of the result. */
+  public boolean dependsOnRowOrder() {
+    return this == FIRST || hasOrdering();
   }
 
   public static AggregateFunction ofCode(int code) {

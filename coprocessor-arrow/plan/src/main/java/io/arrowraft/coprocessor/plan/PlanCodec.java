@@ -45,7 +45,6 @@ public final class PlanCodec {
             .setMemoryLimitBytes(request.memoryLimitBytes())
             .setSessionTimeZone(request.sessionTimeZone())
             .setAnsi(request.ansi())
-            .setFloatingSumAllowed(request.floatingSumAllowed())
             .setAcceptsDictionaries(request.acceptsDictionaries())
             .setRowsOnly(request.rowsOnly())
             .setBuildsChunks(request.buildsChunks())
@@ -170,6 +169,7 @@ public final class PlanCodec {
             .setFunction(aggregate.function().code())
             .setType(ExpressionCodec.encodeType(aggregate.type()));
     aggregate.argument().ifPresent(each -> target.setArgument(ExpressionCodec.encode(each)));
+    aggregate.ordering().ifPresent(each -> target.setOrdering(ExpressionCodec.encode(each)));
     return target.build();
   }
 
@@ -218,7 +218,6 @@ public final class PlanCodec {
             plan.getMemoryLimitBytes(),
             plan.getSessionTimeZone(),
             plan.getAnsi(),
-            plan.getFloatingSumAllowed(),
             plan.getAcceptsDictionaries(),
             plan.getRowsOnly(),
             plan.getBuildsChunks(),
@@ -344,6 +343,9 @@ public final class PlanCodec {
         AggregateFunction.ofCode(aggregate.getFunction()),
         aggregate.hasArgument()
             ? Optional.of(ExpressionCodec.decode(aggregate.getArgument()))
+            : Optional.empty(),
+        aggregate.hasOrdering()
+            ? Optional.of(ExpressionCodec.decode(aggregate.getOrdering()))
             : Optional.empty(),
         ExpressionCodec.decodeType(aggregate.getType()));
   }

@@ -127,10 +127,12 @@ public final class PlanPrinter {
   }
 
   private static String print(AggregateCall aggregate, Scope names) {
-    return aggregate
-        .argument()
-        .map(argument -> aggregate.function().symbol() + "(" + print(argument, names) + ")")
-        .orElse(aggregate.function().symbol());
+    String symbol = aggregate.function().symbol();
+    return aggregate.inputs().isEmpty()
+        ? symbol
+        : aggregate.inputs().stream()
+            .map(input -> print(input, names))
+            .collect(Collectors.joining(", ", symbol + "(", ")"));
   }
 
   private static String print(SortKey key, Scope names) {

@@ -13,8 +13,6 @@ import java.util.Objects;
  * @param sessionTimeZone the zone id with which the planner resolved zone-dependent expressions
  * @param ansi whether overflow and division by zero raise errors instead of returning NULL or
  *     wrapping around
- * @param floatingSumAllowed whether to allow SUM of FLOAT and DOUBLE, whose low-order bits depend
- *     on the row order
  * @param acceptsDictionaries whether result batches may encode strings as Arrow dictionaries
  * @param rowsOnly whether to neither read nor build column chunks for this request
  * @param buildsChunks whether to build missing column chunks however few rows the plan reads
@@ -28,7 +26,6 @@ public record PlanRequest(
     long memoryLimitBytes,
     String sessionTimeZone,
     boolean ansi,
-    boolean floatingSumAllowed,
     boolean acceptsDictionaries,
     boolean rowsOnly,
     boolean buildsChunks,
@@ -71,10 +68,7 @@ public record PlanRequest(
     }
   }
 
-  /**
-   * Creates a request with the default batch size and memory limit, UTC, ANSI mode on and
-   * floating-point sums disallowed.
-   */
+  /** Creates a request with the default batch size and memory limit, UTC and ANSI mode on. */
   public static PlanRequest of(Plan plan) {
     return new PlanRequest(
         plan,
@@ -82,7 +76,6 @@ public record PlanRequest(
         MEMORY_LIMIT_BYTES_DEFAULT,
         "UTC",
         true,
-        false,
         false,
         false,
         false,

@@ -21,12 +21,9 @@ public final class PlanValidator {
   /** Maximum row count of a top-N step. */
   public static final int TOP_N_ROWS_MAX = 65_536;
 
-  private final boolean floatingSumAllowed;
   private final ExpressionValidator expressions = new ExpressionValidator();
 
-  private PlanValidator(boolean floatingSumAllowed) {
-    this.floatingSumAllowed = floatingSumAllowed;
-  }
+  private PlanValidator() {}
 
   /** Validates {@code request} and returns it. */
   public static PlanRequest validate(PlanRequest request) {
@@ -34,7 +31,7 @@ public final class PlanValidator {
     if (plan.steps().size() >= STEPS_MAX) {
       throw new PlanException(Code.TOO_LARGE, "A plan can have at most " + STEPS_MAX + " steps");
     }
-    PlanValidator validator = new PlanValidator(request.floatingSumAllowed());
+    PlanValidator validator = new PlanValidator();
     plan.scan().columns().forEach(validator::checkScanColumn);
     checkSources(plan.scan());
     List<DataType> columns = checkColumnCount(plan.scan().types());
@@ -205,6 +202,10 @@ public final class PlanValidator {
   }
 
   private void checkAggregate(AggregateCall aggregate, List<DataType> input) {
+    require(
+        aggregate.ordering().isPresent() == aggregate.function().hasOrdering(),
+        "MIN_BY and MAX_BY, and no other aggregates, must have an ordering");
+    aggregate.ordering().ifPresent(ordering -> checkKey(ordering, input));
     if (aggregate.function() == AggregateFunction.COUNT_ALL) {
       if (aggregate.argument().isPresent() || aggregate.type().kind() != Kind.BIGINT) {
         throw new PlanException(Code.INVALID, "COUNT(*) must have no argument and return BIGINT");
@@ -225,25 +226,19 @@ public final class PlanValidator {
         switch (aggregate.function()) {
           case COUNT_ALL, COUNT -> to.kind() == Kind.BIGINT;
           case SUM -> sumFits(from, to);
-          case MIN, MAX, FIRST -> from.equals(to) && from.kind() != Kind.JSON && from.isScalar();
+          case MIN, MAX, FIRST, MIN_BY, MAX_BY ->
+              from.equals(to) && from.kind() != Kind.JSON && from.isScalar();
           case BIT_AND, BIT_OR, BIT_XOR -> from.equals(to) && from.isInteger();
-          case MOMENTS -> from.kind() == Kind.DOUBLE && to.kind() == Kind.BINARY;
+          case MOMENTS ->
+              (from.kind() == Kind.DOUBLE || from.kind() == Kind.BINARY)
+                  && to.kind() == Kind.BINARY;
+          case SQUARED_DEVIATIONS -> from.kind() == Kind.BINARY && to.kind() == Kind.DOUBLE;
           case HLL_SKETCH -> from.kind() == Kind.INTEGER && to.kind() == Kind.BINARY;
         };
     if (!fits) {
       throw new PlanException(
           Code.INVALID,
           aggregate.function().symbol() + " over " + from.sql() + " cannot return " + to.sql());
-    }
-    boolean sums =
-        aggregate.function() == AggregateFunction.SUM
-            || aggregate.function() == AggregateFunction.MOMENTS;
-    if (sums && from.isFloating() && !floatingSumAllowed) {
-      throw new PlanException(
-          Code.INVALID,
-          "A sum of "
-              + from.sql()
-              + " depends on the order of rows, so the request must allow it explicitly");
     }
   }
 

@@ -97,7 +97,7 @@ class PlanCodecTest {
 
   @Test
   void roundTripsPlan() {
-    PlanRequest request = sample().withAnsi(false).withFloatingSumAllowed(true).withRowsOnly(true);
+    PlanRequest request = sample().withAnsi(false).withRowsOnly(true);
     assertThat(PlanCodec.decode(PlanCodec.encode(request))).isEqualTo(request);
   }
 
@@ -205,8 +205,11 @@ class PlanCodecTest {
     assertInvalid(
         scan.then(
             new PlanStep.PartialAggregation(
-                List.of(), List.of(AggregateCall.sum(column(1, DataType.DOUBLE))))),
-        "depends on the order of rows");
+                List.of(),
+                List.of(
+                    new AggregateCall(
+                        AggregateFunction.MAX_BY, Optional.of(column(0, MONEY)), MONEY)))),
+        "must have an ordering");
     assertInvalid(
         scan.then(
             new PlanStep.PartialAggregation(

@@ -7,6 +7,7 @@ import io.arrowraft.spark.extensions.cache.ExpiredCacheRule;
 import io.arrowraft.spark.extensions.cache.RecacheStrategy;
 import io.arrowraft.spark.extensions.optimizer.AlignedRangesRule;
 import io.arrowraft.spark.extensions.optimizer.ChunkHeaderAggregateRule;
+import io.arrowraft.spark.extensions.optimizer.DriverQueryRule;
 import io.arrowraft.spark.extensions.optimizer.EagerAggregationRule;
 import io.arrowraft.spark.extensions.optimizer.JoinKeysRule;
 import io.arrowraft.spark.extensions.optimizer.MergeSubqueriesRule;
@@ -67,6 +68,7 @@ public final class FinalRules {
       add(methods, new PushDownRule());
       add(methods, new VariantExtractionRule());
       add(methods, new ChunkHeaderAggregateRule());
+      add(methods, new DriverQueryRule());
       add(methods, new MergeSubqueriesRule());
       add(methods, new StoreJoinRule());
       add(methods, new PushedJoinExec.Strategy());

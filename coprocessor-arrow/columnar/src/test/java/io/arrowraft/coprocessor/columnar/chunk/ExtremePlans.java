@@ -425,8 +425,14 @@ final class ExtremePlans extends RandomPlans {
       case COUNT_ALL -> AggregateCall.countAll();
       case COUNT -> AggregateCall.count(extreme(type()));
       case SUM -> AggregateCall.sum(extreme(TYPES.get(random().nextInt(7))));
-      case MOMENTS ->
-          new AggregateCall(function, Optional.of(extreme(DataType.DOUBLE)), DataType.BINARY);
+      case MIN_BY, MAX_BY -> {
+        // The reference can merge partial results only if they are their own ordering.
+        Expression value = extreme(oneIn(2) ? DataType.STRING : type());
+        yield new AggregateCall(function, Optional.of(value), Optional.of(value), value.type());
+      }
+      case MOMENTS, SQUARED_DEVIATIONS ->
+          new AggregateCall(
+              AggregateFunction.MOMENTS, Optional.of(extreme(DataType.DOUBLE)), DataType.BINARY);
       case HLL_SKETCH ->
           new AggregateCall(
               function,

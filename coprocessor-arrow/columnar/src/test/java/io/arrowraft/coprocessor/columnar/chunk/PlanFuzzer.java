@@ -124,7 +124,6 @@ final class PlanFuzzer {
             PlanCodec.encode(
                 PlanRequest.of(generator.plan(table.scan()))
                     .withAnsi(random.nextInt(4) == 0)
-                    .withFloatingSumAllowed(true)
                     .withBatchRowsMax(random.nextBoolean() ? 100 : PlanRequest.BATCH_ROWS_LIMIT)));
     RowSource stored =
         random.nextBoolean()

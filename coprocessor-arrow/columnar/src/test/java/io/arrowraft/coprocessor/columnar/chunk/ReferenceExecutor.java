@@ -195,8 +195,9 @@ final class ReferenceExecutor {
     return switch (function) {
       case COUNT_ALL, COUNT, MOMENTS -> (Long) a + (Long) b;
       case SUM -> ((BigDecimal) a).add((BigDecimal) b);
-      case MIN -> Oracle.compare(b, a) < 0 ? b : a;
-      case MAX -> Oracle.compare(b, a) > 0 ? b : a;
+      case SQUARED_DEVIATIONS -> throw new IllegalArgumentException(function + " cannot be merged");
+      case MIN, MIN_BY -> Oracle.compare(b, a) < 0 ? b : a;
+      case MAX, MAX_BY -> Oracle.compare(b, a) > 0 ? b : a;
       case FIRST -> a;
       case BIT_AND -> (Long) a & (Long) b;
       case BIT_OR -> (Long) a | (Long) b;

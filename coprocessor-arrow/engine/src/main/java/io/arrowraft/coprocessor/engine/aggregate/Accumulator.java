@@ -28,6 +28,12 @@ abstract class Accumulator {
   abstract void add(Vector values, int[] groupOf, int count);
 
   /**
+   * Supplies the {@link AggregateCall#ordering} of the batch that is added next, if the call has
+   * one.
+   */
+  void orderBy(Vector ordering) {}
+
+  /**
    * Accumulates a batch using a fast path for few groups. Returns false if no fast path applies.
    */
   boolean tryAdd(Vector values, LowCardinalityAggregator groups) {
@@ -63,7 +69,8 @@ abstract class Accumulator {
       case BIT_AND -> new BitsAccumulator((a, b) -> a & b, memory);
       case BIT_OR -> new BitsAccumulator((a, b) -> a | b, memory);
       case BIT_XOR -> new BitsAccumulator((a, b) -> a ^ b, memory);
-      case MOMENTS -> new MomentsAccumulator(memory);
+      case MIN_BY, MAX_BY -> new ExtremeByAccumulator(aggregate, memory, meter);
+      case MOMENTS, SQUARED_DEVIATIONS -> new MomentsAccumulator(memory);
       case HLL_SKETCH -> new SketchAccumulator(memory);
     };
   }

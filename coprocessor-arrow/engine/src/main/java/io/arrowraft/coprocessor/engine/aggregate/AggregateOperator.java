@@ -43,6 +43,7 @@ public final class AggregateOperator extends PhysicalOperator {
 
   private final List<Evaluator> keyEvaluators;
   private final List<Evaluator> argumentEvaluators = new ArrayList<>();
+  private final List<Evaluator> orderingEvaluators = new ArrayList<>();
   private final CommonSubexpressions common = new CommonSubexpressions();
   private final LowCardinalityAggregator fewGroups;
   private final RowFootprint resultFootprint;
@@ -85,6 +86,7 @@ public final class AggregateOperator extends PhysicalOperator {
     }
     for (AggregateCall aggregate : node.aggregates()) {
       argumentEvaluators.add(aggregate.argument().map(sharing::compile).orElse(null));
+      orderingEvaluators.add(aggregate.ordering().map(sharing::compile).orElse(null));
       result.columns[column++] = Vector.of(aggregate.type(), budget);
     }
     resultStrings =
@@ -162,15 +164,22 @@ public final class AggregateOperator extends PhysicalOperator {
       fewGroups.startBatch(groupOf, count, keys.groups());
     }
     for (int a = 0; a < accumulators.size(); a++) {
-      Evaluator argument = argumentEvaluators.get(a);
-      Vector values = argument == null ? null : argument.evaluate(batch);
-      if (values != null) {
-        values.raiseErrors(count);
-      }
+      Vector values = evaluate(argumentEvaluators.get(a), batch);
+      accumulators.get(a).orderBy(evaluate(orderingEvaluators.get(a), batch));
       if (!few || !accumulators.get(a).tryAdd(values, fewGroups)) {
         accumulators.get(a).add(values, groupOf, count);
       }
     }
+  }
+
+  /** Evaluates an input of an aggregate. Returns null if the aggregate lacks that input. */
+  private static Vector evaluate(Evaluator input, RowBatch batch) {
+    if (input == null) {
+      return null;
+    }
+    Vector values = input.evaluate(batch);
+    values.raiseErrors(batch.count);
+    return values;
   }
 
   @Override

@@ -3,61 +3,109 @@ package io.arrowraft.coprocessor.engine.aggregate;
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
-import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.coprocessor.engine.memory.RowFootprint;
 import io.arrowraft.coprocessor.engine.operator.PhysicalOperator;
+import io.arrowraft.coprocessor.engine.operator.ProjectOperator;
 import io.arrowraft.coprocessor.engine.vector.BufferedRows;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.PlanStep;
-import io.arrowraft.function.EvaluationException;
+import io.arrowraft.table.DataType;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
-/** Aggregates all its input, and returns each group as one row. It never emits partial results. */
+/**
+ * Aggregates all its input, and returns each group as one row. The groups are divided into
+ * partitions by the hash of their keys, each with its own table and lock. Several threads can
+ * therefore add rows, and yet each group is stored only once.
+ *
+ * <p>Add all partitions first. Each thread then pushes rows into its own {@link #newInput input}.
+ * When all have done so, any number of threads call {@link #finish}.
+ */
 public final class FinalAggregation {
-  private final AggregateOperator operator;
-  private final MemoryBudget budget;
-  private final WorkMeter meter;
+  /** The keys, followed by the inputs of the aggregates. They are evaluated outside the locks. */
+  private final List<Expression> evaluated = new ArrayList<>();
+
+  /** The aggregation of the {@link #evaluated} columns. */
+  private final PlanStep.PartialAggregation partitionStep;
+
+  private final BufferedRows result;
+  private final List<Partition> partitions = new ArrayList<>();
+  private final AtomicInteger nextToFinish = new AtomicInteger();
+
+  /** Creates an aggregation that appends its groups to {@code result}. */
+  public FinalAggregation(PlanStep.PartialAggregation step, BufferedRows result) {
+    this.result = result;
+    partitionStep =
+        new PlanStep.PartialAggregation(
+            step.groupBy().stream().map(this::addColumn).toList(),
+            step.aggregates().stream().map(call -> call.mapInputs(this::addColumn)).toList());
+  }
+
+  private Expression addColumn(Expression value) {
+    evaluated.add(value);
+    return Expression.column(evaluated.size() - 1, value.type());
+  }
 
   /**
-   * Creates an aggregation.
+   * Adds a partition. An aggregation without keys must have exactly one.
    *
-   * @param compiler allocates from {@code budget}
-   * @param result receives the groups
+   * @param compiler allocates from {@code budget}, which nothing else may use
    */
-  public FinalAggregation(
-      PlanStep.PartialAggregation step,
-      ExpressionCompiler compiler,
-      MemoryBudget budget,
-      BufferedRows result) {
-    this.budget = budget;
-    meter = compiler.meter();
-    PhysicalOperator sink =
-        new PhysicalOperator(null) {
-          @Override
-          public void accept(RowBatch groups) {
-            result.append(groups);
-          }
-        };
-    operator =
+  public void addPartition(ExpressionCompiler compiler, MemoryBudget budget) {
+    RowFootprint footprint = RowFootprint.of(partitionStep.columns(List.of()), List.of());
+    AggregateOperator operator =
         new AggregateOperator(
-                step, compiler, budget, RowFootprint.of(step.columns(List.of()), List.of()), sink)
-            .asFinal();
+            partitionStep, compiler, budget, footprint, PhysicalOperator.sink(this::append));
+    partitions.add(new Partition(operator.asFinal(), budget));
   }
 
-  /** Adds rows. Fails with {@link MemoryLimitExceeded} if the groups do not fit in the budget. */
-  public void add(RowBatch batch) {
-    if (!operator.ensureCapacity()) {
-      budget.requirePartialResultSupport();
-    }
-    operator.accept(batch);
+  private synchronized void append(RowBatch groups) {
+    result.append(groups);
   }
 
   /**
-   * Appends the groups to the result. Fails with {@link EvaluationException} if a sum overflows.
+   * Returns an input for one thread. It fails with {@code MemoryLimitExceeded} if the groups do not
+   * fit in their budget.
    */
-  public void finish() {
-    while (operator.drain()) {
-      meter.check();
+  public PhysicalOperator newInput(ExpressionCompiler compiler) {
+    List<Consumer<RowBatch>> targets = List.copyOf(partitions);
+    List<DataType> types = evaluated.stream().map(Expression::type).toList();
+    PhysicalOperator next =
+        targets.size() == 1
+            ? PhysicalOperator.sink(targets.get(0))
+            : new HashPartitioner(types, partitionStep.groupBy().size(), targets, compiler);
+    return new ProjectOperator(evaluated, compiler, next);
+  }
+
+  /**
+   * Appends the groups of the partitions that no other thread has taken to the result. Fails with
+   * {@code EvaluationException} if a sum overflows.
+   */
+  public void finish(WorkMeter meter) {
+    for (int i = nextToFinish.getAndIncrement();
+        i < partitions.size();
+        i = nextToFinish.getAndIncrement()) {
+      partitions.get(i).drain(meter);
+    }
+  }
+
+  private record Partition(AggregateOperator operator, MemoryBudget budget)
+      implements Consumer<RowBatch> {
+    @Override
+    public synchronized void accept(RowBatch batch) {
+      if (!operator.ensureCapacity()) {
+        budget.requirePartialResultSupport();
+      }
+      operator.accept(batch);
+    }
+
+    synchronized void drain(WorkMeter meter) {
+      while (operator.drain()) {
+        meter.check();
+      }
     }
   }
 }

@@ -134,6 +134,7 @@ public final class RowFootprint {
         aggregate
             .argument()
             .ifPresent(value -> add(value, aggregate.type().isByteString() ? 1 : 0, copies));
+        aggregate.ordering().ifPresent(ordering -> add(ordering, 1, copies));
         if (aggregate.function() == AggregateFunction.HLL_SKETCH
             && !aggregation.groupBy().isEmpty()) {
           fixedBytes += sketchBytes(aggregate.argument().orElseThrow());

@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A push-based operator that follows the scan. It receives batches and pushes its output to the
@@ -14,6 +15,16 @@ public abstract class PhysicalOperator {
 
   protected PhysicalOperator(PhysicalOperator next) {
     this.next = next;
+  }
+
+  /** Returns a last operator, which passes its batches to a consumer. */
+  public static PhysicalOperator sink(Consumer<RowBatch> consumer) {
+    return new PhysicalOperator(null) {
+      @Override
+      public void accept(RowBatch batch) {
+        consumer.accept(batch);
+      }
+    };
   }
 
   public abstract void accept(RowBatch batch);

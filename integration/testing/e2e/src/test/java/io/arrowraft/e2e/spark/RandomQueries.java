@@ -147,7 +147,8 @@ final class RandomQueries {
           sum(DISTINCT <int>); count(DISTINCT id); sum(<money>) FILTER (WHERE <BOOL>)
           count(*) FILTER (WHERE <BOOL>); avg(<money>) FILTER (WHERE <BOOL>); approx_count_distinct(<WIDE>)
           approx_count_distinct(<DOUBLE>, 0.02); approx_count_distinct(<TEXT>) FILTER (WHERE <BOOL>)
-          count(DISTINCT 1); sum(DISTINCT 2); avg(2); min('a')
+          count(DISTINCT 1); sum(DISTINCT 2); avg(2); min('a'); max_by(<text>, id); sum(CAST(<int> AS DOUBLE))
+          min_by(<money>, id) FILTER (WHERE <BOOL>); count(DISTINCT <TEXT>) + count(DISTINCT <int>)
           """);
 
   /** A condition on a column {@code @}, and a predicate that may fail unless it holds. */
@@ -259,7 +260,12 @@ final class RandomQueries {
           case AGGREGATION ->
               random.nextBoolean()
                   ? "SELECT " + aggregates + rows
-                  : "SELECT " + pick(KEYS) + " AS k, " + aggregates + rows + " GROUP BY k";
+                  : "SELECT "
+                      + pick(KEYS)
+                      + " AS k, "
+                      + aggregates
+                      + rows
+                      + pick(List.of(" GROUP BY k", " GROUP BY ROLLUP (k)"));
           case TOP_N -> "SELECT id, <money>" + rows + " ORDER BY " + order + ", id LIMIT " + limit;
           case LIMIT -> "SELECT count(*) FROM (SELECT id" + rows + " LIMIT " + limit + ")";
         };

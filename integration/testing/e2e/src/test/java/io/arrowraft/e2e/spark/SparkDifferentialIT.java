@@ -63,6 +63,7 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
   private SparkSession inSpark;
   private SparkSession fromRows;
   private SparkSession fromColumns;
+  private SparkSession onDriver;
   private int tables;
   private RandomTable table;
   private TableHandle handle;
@@ -80,6 +81,7 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
     inSpark.conf().set("spark.sql.catalog.own.columnar", false);
     fromRows = onCluster(Map.of("columnar", "false"));
     fromColumns = onCluster(Map.of());
+    onDriver = onCluster(Map.of("pushdown.driver.rows.min", "0"));
     awaitChunks(fromColumns, name());
   }
 
@@ -276,6 +278,10 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
                   firstOnlyIn(result, expected),
                   firstOnlyIn(expected, result)));
       return false;
+    }
+    if (query.operator() == Operator.AGGREGATION
+        && !result(in(onDriver, mode).sql(sql)).equals(result)) {
+      differences.add(sql + " in " + mode + " has another result on the driver");
     }
     Optional<BatchScanExec> scan =
         SparkClusterTestBase.scansOf(pushed).stream()

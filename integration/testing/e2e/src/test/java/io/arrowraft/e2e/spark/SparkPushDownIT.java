@@ -44,12 +44,8 @@ class SparkPushDownIT extends SparkClusterTestBase {
           SELECT max(-wide) FROM edges                   | Spark rounds a decimal to 34 digits
           SELECT max(lpad(s, 50000, 'x')) FROM edges     | the length of LPAD is not a small constant
           SELECT * FROM edges WHERE rand() < 0.5         | it is not deterministic
-          SELECT sum(d) FROM edges                       | set pushdown.floating-sum to allow this
           SELECT median(n) FROM edges                    | aggregation: stores do not support percentile
-          SELECT d, count(*) FROM edges GROUP BY d       | aggregation: stores do not group by DOUBLE
           SELECT max(n) FROM edges WHERE sin(d) > 0      | aggregation: a preceding filter is evaluated by Spark
-          SELECT s, max(n) FROM edges GROUP BY ROLLUP(s) | aggregation: Spark expands rows
-          SELECT first(n) FROM edges                     | first() only if it ignores NULLs
           SELECT id FROM edges ORDER BY d LIMIT 3        | top 3: stores do not sort by DOUBLE
           """)
   void explainShowsWhyOperationWasNotPushedDown(String query, String reason) {
@@ -167,7 +163,7 @@ class SparkPushDownIT extends SparkClusterTestBase {
           variance(l_tax) FILTER (WHERE l_orderkey > 4000), stddev(l_tax) FILTER (WHERE l_orderkey < 0)
         FROM lineitem
         """;
-    viewsOfCluster(Map.of("pushdown.floating-sum", "true"));
+
     Dataset<Row> query = spark().sql(sql);
     Row result = query.collectAsList().get(0);
     Row expected = inMemory(sql).get(0);
@@ -177,6 +173,52 @@ class SparkPushDownIT extends SparkClusterTestBase {
       assertThat(result.getDouble(i)).isCloseTo(expected.getDouble(i), withinPercentage(1e-4));
     }
     assertThat(result.isNullAt(4)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "l_returnflag, l_shipmode, avg(l_tax), grouping_id() FROM lineitem GROUP BY CUBE (1, 2)",
+        "l_tax, l_shipmode, count(*) FROM lineitem GROUP BY GROUPING SETS (l_tax, l_shipmode, ())",
+        "count(DISTINCT l_quantity), count(DISTINCT l_shipmode), sum(CAST(l_tax AS DECIMAL(4, 2))) FROM lineitem",
+        "l_shipmode, max_by(l_comment, l_orderkey * 8 + l_linenumber) FROM lineitem GROUP BY 1",
+        "l_quantity * 1D, round(stddev(l_tax), 6), sum(l_quantity * 1D) FROM lineitem GROUP BY 1",
+        "k, count(*) FROM (SELECT l_shipmode k FROM lineitem UNION ALL SELECT p_mfgr FROM part) GROUP BY k",
+        "p_mfgr, l_returnflag, sum(l_tax) FROM lineitem JOIN part ON p_partkey = l_partkey GROUP BY ROLLUP (1, 2)"
+      })
+  void storesReduceAReportThatTasksOrTheDriverComplete(String report) {
+    String sql = "SELECT " + report + " ORDER BY 1, 2 LIMIT 40";
+    List<Row> expected = inMemory(sql);
+    viewsOfCluster(Map.of("pushdown.joins.rows.min", "0"));
+    Dataset<Row> inTasks = spark().sql(sql);
+    viewsOfCluster(Map.of("pushdown.driver.rows.min", "0", "pushdown.driver.regions.max", "100"));
+    Dataset<Row> onDriver = spark().sql(sql);
+
+    long rowsMax = spark().table("lineitem").count() / 4;
+    for (Dataset<Row> query : List.of(inTasks, onDriver)) {
+      assertThat(query.collectAsList()).isEqualTo(expected);
+      assertThat(scansOf(query).stream().mapToLong(scan -> metric(scan, "rowsSent")).sum())
+          .as("rows sent for %s", query.queryExecution().executedPlan())
+          .isBetween(1L, rowsMax);
+    }
+    assertThat(onDriver.queryExecution().executedPlan().toString()).startsWith("PushedJoin");
+  }
+
+  @Test
+  void sparkCompletesAQueryThatTheDriverAbandons() {
+    String sql = "SELECT l_shipmode, count(*) FROM lineitem GROUP BY 1 ORDER BY 1";
+    viewsOfCluster(
+        Map.of(
+            "pushdown.driver.rows.min",
+            "0",
+            "pushdown.driver.regions.max",
+            "100",
+            "pushdown.joins.rows.max",
+            "1"));
+    Dataset<Row> query = spark().sql(sql);
+
+    assertThat(query.collectAsList()).isEqualTo(inMemory(sql));
+    assertThat(metric(scansOf(query).get(0), "rowsSent")).isZero();
   }
 
   @Test

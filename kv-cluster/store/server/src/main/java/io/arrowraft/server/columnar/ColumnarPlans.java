@@ -1,6 +1,5 @@
 package io.arrowraft.server.columnar;
 
-import io.arrowraft.coprocessor.plan.AggregateFunction;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
@@ -9,22 +8,9 @@ import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.storage.mvcc.ReadView;
 import io.arrowraft.table.ColumnSource;
 import java.util.List;
-import java.util.Set;
 
 /** Allow lists that determine which plans may read chunks and which accept rows in any order. */
 final class ColumnarPlans {
-  private static final Set<AggregateFunction> COMMUTATIVE =
-      Set.of(
-          AggregateFunction.COUNT_ALL,
-          AggregateFunction.COUNT,
-          AggregateFunction.SUM,
-          AggregateFunction.MIN,
-          AggregateFunction.MAX,
-          AggregateFunction.BIT_AND,
-          AggregateFunction.BIT_OR,
-          AggregateFunction.BIT_XOR,
-          AggregateFunction.HLL_SKETCH);
-
   private ColumnarPlans() {}
 
   static boolean mayUseChunks(PlanRequest request, ReadView view) {
@@ -56,7 +42,7 @@ final class ColumnarPlans {
       if (step instanceof PlanStep.PartialAggregation aggregation) {
         return aggregation.groupFilter().isEmpty()
             && aggregation.aggregates().stream()
-                .allMatch(call -> COMMUTATIVE.contains(call.function()));
+                .noneMatch(call -> call.function().dependsOnRowOrder());
       }
       if (!step.isStreaming()) {
         return step instanceof PlanStep.TopN;

@@ -1,8 +1,8 @@
 package io.arrowraft.server.coprocessor;
 
+import com.google.protobuf.ByteString;
 import io.arrowraft.function.Warning;
 import io.arrowraft.function.WarningLog;
-import com.google.protobuf.ByteString;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.proto.coprocessor.KeyRange;
 import io.arrowraft.proto.coprocessor.PlanDetails;

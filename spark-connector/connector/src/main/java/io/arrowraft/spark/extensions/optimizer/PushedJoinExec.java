@@ -1,12 +1,16 @@
 package io.arrowraft.spark.extensions.optimizer;
 
+import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.columnar.ScanMetric;
 import io.arrowraft.spark.planner.pipeline.PipelineScan;
 import java.util.List;
+import java.util.Optional;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.classic.SparkSession;
@@ -14,17 +18,19 @@ import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.FilterExec;
 import org.apache.spark.sql.execution.ProjectExec;
 import org.apache.spark.sql.execution.QueryExecution;
+import org.apache.spark.sql.execution.SQLExecution;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
 import org.apache.spark.sql.execution.datasources.v2.BatchScanExec;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Strategy;
+import org.apache.spark.sql.execution.metric.SQLMetrics;
 import org.apache.spark.sql.internal.SQLConf;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 
 /**
- * Runs the scan of a pushed join, or the {@linkplain PipelineScan#replacement plan that replaces
- * it}. The choice depends on the build sides, which are read only when the query runs.
+ * Runs the scan of a pipeline, or the {@linkplain PipelineScan#replacement plan that replaces it}.
+ * The choice depends on the build sides, which are read only when the query runs.
  */
 public final class PushedJoinExec extends SparkPlan {
   private static final long serialVersionUID = 1L;
@@ -36,7 +42,7 @@ public final class PushedJoinExec extends SparkPlan {
     this.child = child;
   }
 
-  /** Plans the relations that {@link StoreJoinRule} creates. */
+  /** Plans the relations that {@link StoreJoinRule} and {@link DriverQueryRule} create. */
   public static final class Strategy extends SparkStrategy {
     @Override
     public Seq<SparkPlan> apply(LogicalPlan plan) {
@@ -61,24 +67,54 @@ public final class PushedJoinExec extends SparkPlan {
 
   @Override
   public RDD<InternalRow> doExecute() {
-    PipelineScan scan = (PipelineScan) ((BatchScanExec) child.collectLeaves().head()).scan();
-    return session().withActive(() -> scan.replacement().map(this::run).orElseGet(child::execute));
+    return session().withActive(() -> choosePlan().execute());
   }
 
-  private RDD<InternalRow> run(LogicalPlan plan) {
+  /** Returns a result that the driver has computed without running a job. */
+  @Override
+  public InternalRow[] executeCollect() {
+    return session().withActive(() -> choosePlan().executeCollect());
+  }
+
+  private SparkPlan choosePlan() {
+    BatchScanExec leaf = (BatchScanExec) child.collectLeaves().head();
+    PipelineScan scan = (PipelineScan) leaf.scan();
+    Optional<LogicalPlan> replacement = scan.replacement();
+    if (replacement.orElse(null) instanceof LocalRelation result) {
+      report(scan.readByDriver(), leaf);
+      return session().sessionState().planner().plan(result).next();
+    }
+    return replacement.map(this::replan).orElse(child);
+  }
+
+  private void report(ReadStatistics read, BatchScanExec leaf) {
+    for (ScanMetric metric : ScanMetric.values()) {
+      metric.valueOf(read).ifPresent(value -> leaf.longMetric(metric.key()).set(value));
+    }
+    String executionId = sparkContext().getLocalProperty(SQLExecution.EXECUTION_ID_KEY());
+    SQLMetrics.postDriverMetricUpdates(
+        sparkContext(), executionId, leaf.metrics().values().toSeq());
+  }
+
+  private SparkPlan replan(LogicalPlan plan) {
     plan.setAnalyzed();
     QueryExecution execution =
         session().sessionState().executePlan(plan, CommandExecutionMode.SKIP());
-    SQLConf.withExistingConf(withoutJoinPushDown(), execution::optimizedPlan);
-    return execution.toRdd();
+    SQLConf.withExistingConf(withoutPipelines(), execution::optimizedPlan);
+    return execution.executedPlan();
   }
 
-  /** With the rule, an abandoned join would be pushed down and abandoned endlessly. */
-  private SQLConf withoutJoinPushDown() {
+  /** With these rules, an abandoned pipeline would be planned and abandoned endlessly. */
+  private SQLConf withoutPipelines() {
     SQLConf settings = conf().clone();
     String key = SQLConf.OPTIMIZER_EXCLUDED_RULES().key();
     settings.setConfString(
-        key, settings.getConfString(key, "") + "," + new StoreJoinRule().ruleName());
+        key,
+        String.join(
+            ",",
+            settings.getConfString(key, ""),
+            new StoreJoinRule().ruleName(),
+            new DriverQueryRule().ruleName()));
     return settings;
   }
 

@@ -45,7 +45,7 @@ final class SharedSubplans {
     this.query = query;
   }
 
-  private boolean isEmpty() {
+  boolean isEmpty() {
     if (!searched) {
       searched = true;
       List<TikvScan> scans =

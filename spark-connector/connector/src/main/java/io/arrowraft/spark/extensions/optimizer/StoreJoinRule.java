@@ -5,6 +5,7 @@ import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.join.Aggregations;
 import io.arrowraft.spark.planner.join.PipelinePlanner;
 import io.arrowraft.spark.planner.join.PlannedRows;
+import io.arrowraft.spark.planner.optimizer.GroupingSets;
 import io.arrowraft.spark.planner.optimizer.PartialAggregate;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
 import io.arrowraft.spark.planner.pipeline.PipelineEstimate;
@@ -26,7 +27,6 @@ import org.apache.spark.sql.catalyst.plans.logical.JoinHint;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
-import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.catalyst.trees.TreeNodeTag;
 import org.apache.spark.sql.catalyst.trees.TreePattern;
@@ -85,7 +85,9 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
             && project.projectList().forall(Attribute.class::isInstance);
     boolean isCandidate =
         node instanceof Aggregate || (!joinsLargeScan && (node instanceof Join || prunes));
-    if (isCandidate && isEligible(node)) {
+    if (isCandidate
+        && isEligible(node)
+        && ScanRelations.scansOf(node).stream().anyMatch(StoreJoinRule::isLarge)) {
       LogicalPlan plain = withoutRuntimeFilters(node);
       Optional<LogicalPlan> pushed =
           plain instanceof Aggregate aggregate
@@ -112,7 +114,8 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
     return result;
   }
 
-  private static boolean isEligible(LogicalPlan node) {
+  /** Returns whether the sources, hints and options of a plan allow a pipeline. */
+  static boolean isEligible(LogicalPlan node) {
     List<TikvScan> scans = ScanRelations.scansOf(node);
     return DynamicPruningFilters.readsOnlyTikvScans(node)
         && Trees.nodes(node, Join.class).stream()
@@ -126,8 +129,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
                         && scan.timestamp()
                             .cluster()
                             .address()
-                            .equals(scans.get(0).timestamp().cluster().address()))
-        && scans.stream().anyMatch(StoreJoinRule::isLarge);
+                            .equals(scans.get(0).timestamp().cluster().address()));
   }
 
   private static boolean joinsLargeScan(LogicalPlan node, LogicalPlan child) {
@@ -152,7 +154,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
   private static Optional<LogicalPlan> pushedAggregate(
       Aggregate aggregate, PipelinePlanner planner) {
     List<PushedBranch> branches = new ArrayList<>();
-    for (LogicalPlan branch : UnionBranches.of(aggregate.child())) {
+    for (LogicalPlan branch : UnionBranches.of(GroupingSets.inputOf(aggregate))) {
       Optional<PushedBranch> pushed =
           pushedBranch(aggregate, branch, planner)
               .filter(
@@ -167,7 +169,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
     PushedBranch first = branches.get(0);
     if (branches.size() > 1) {
       List<LogicalPlan> groups = branches.stream().map(PushedBranch::groups).toList();
-      return Optional.of(first.split().merge(new Union(Trees.seq(groups), false, false)));
+      return Optional.of(first.split().merge(Trees.unionAll(groups)));
     }
     LogicalPlan merged = first.split().merge(first.groups());
     // If the driver computes the join, it also computes the final groups, which saves a shuffle.
@@ -224,7 +226,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
    * Returns whether the work is at most proportional to the largest table. A many-to-many join, or
    * one without keys such as {@code ON a.x < b.y}, is left to the executors, which scale.
    */
-  private static boolean hasLinearCost(Pipeline pipeline, long largestTableRows) {
+  static boolean hasLinearCost(Pipeline pipeline, long largestTableRows) {
     double rowsMax = (double) FAN_OUT_MAX * largestTableRows;
     return pipeline
         .tree()
@@ -275,7 +277,7 @@ public final class StoreJoinRule extends Rule<LogicalPlan> {
   }
 
   /** Removes the filters that Spark derives from joins, which a pipeline replaces with its own. */
-  private static LogicalPlan withoutRuntimeFilters(LogicalPlan plan) {
+  static LogicalPlan withoutRuntimeFilters(LogicalPlan plan) {
     return plan.transformUp(
         Trees.everywhere(
             node ->

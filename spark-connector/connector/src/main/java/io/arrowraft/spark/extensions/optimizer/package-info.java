@@ -6,7 +6,7 @@
  *
  * <ol>
  *   <li>{@code StoreJoinRule} chooses the joins that run as pipelines, and {@code PushedJoinExec}
- *       runs them.
+ *       runs them. {@code DriverQueryRule} turns a whole small query into a pipeline.
  *   <li>{@code MergeSubqueriesRule} lets scalar subqueries over the same rows share a scan. {@code
  *       EagerAggregationRule} pushes partial aggregates below joins.
  *   <li>{@code JoinKeysRule} filters one side of a join by the keys of the other, using {@code
@@ -24,7 +24,8 @@
  *   <li>No query result depends on these rules.
  *   <li>Each rule reaches a fixed point, because Spark repeats it until the plan stops changing.
  *   <li>The copies of a subplan whose exchange Spark reuses stay equal ({@code SharedSubplans}).
- *   <li>The plan that replaces an abandoned join is optimized without {@code StoreJoinRule}.
+ *   <li>The plan that replaces an abandoned pipeline is optimized without the rules that create
+ *       pipelines.
  * </ol>
  *
  * <p>Threading: rules run on the thread that plans a query and keep no per-query state.

@@ -158,9 +158,10 @@ class PushDownRuleTest extends RuleTestBase {
           bit_xor(pieces)                    | BIT_XOR(pieces)
           approx_count_distinct(pieces)      | HLL_SKETCH(
           stddev(pieces)                     | MOMENTS(
+          max_by(flag, pieces)               | MAX_BY(flag, pieces)
           """)
   void splitsAnAggregateBetweenStoresAndSpark(String aggregate, String inStores) {
-    option("pushdown.floating-sum", "true");
+
     String sql = "SELECT " + aggregate + " FROM lines";
     assertThat(scanOf("lines", input(sql))).contains("pushed aggregates=[]");
 
@@ -176,8 +177,7 @@ class PushDownRuleTest extends RuleTestBase {
       textBlock =
           """
           bit_xor(pieces) FROM lines WHERE sin(pieces) > 0 | a preceding filter is evaluated by Spark
-          count(*) FROM lines GROUP BY ROLLUP (flag)       | Spark expands rows
-          stddev(pieces) FROM lines                        | pushdown.floating-sum
+          median(pieces) FROM lines GROUP BY ROLLUP (flag) | stores do not support percentile
           """)
   void explainShowsWhyAggregateWasNotPushedDown(String query, String reason) {
     assertThat(scanOf("lines", pushed("SELECT " + query))).contains("pushed aggregates=[]", reason);

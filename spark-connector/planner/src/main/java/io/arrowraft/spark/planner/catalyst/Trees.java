@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -17,8 +18,11 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
 import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
+import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.catalyst.trees.TreeNode;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.Metadata;
@@ -95,6 +99,22 @@ public final class Trees {
         .reduce(And::new)
         .<LogicalPlan>map(all -> new Filter(all, rows))
         .orElse(rows);
+  }
+
+  /** Creates an aggregation without a hint. */
+  public static Aggregate aggregate(
+      List<Expression> keys, List<NamedExpression> results, LogicalPlan rows) {
+    return new Aggregate(seq(keys), seq(results), rows, Option.empty());
+  }
+
+  /** Returns the {@code UNION ALL} of plans, which has the column ids of the first. */
+  public static LogicalPlan unionAll(List<LogicalPlan> branches) {
+    return new Union(seq(branches), /* byName= */ false, /* allowMissingCol= */ false);
+  }
+
+  /** Creates a relation of constant rows. */
+  public static LocalRelation localRelation(List<Attribute> columns, List<InternalRow> rows) {
+    return new LocalRelation(seq(columns), seq(rows), /* isStreaming= */ false, Option.empty());
   }
 
   /** Removes conjuncts from a filter. Returns the same object if none matches. */

@@ -49,11 +49,18 @@ public enum ScanMetric {
     long lookedUp =
         reader instanceof IndexLookupReader lookup ? lookup.rowStatistics().rowsScanned() : 0;
     return switch (this) {
-      case ROWS_SCANNED -> OptionalLong.of(statistics.rowsScanned());
-      case ROWS_SENT -> OptionalLong.of(statistics.rowsReturned());
       case INDEX_ENTRIES ->
           OptionalLong.of(task.ofIndex() ? statistics.rowsScanned() - lookedUp : 0);
       case ROWS_LOOKED_UP -> OptionalLong.of(lookedUp);
+      default -> valueOf(statistics);
+    };
+  }
+
+  /** Returns the value of this metric, or empty if the statistics do not have it. */
+  public OptionalLong valueOf(ReadStatistics statistics) {
+    return switch (this) {
+      case ROWS_SCANNED -> OptionalLong.of(statistics.rowsScanned());
+      case ROWS_SENT -> OptionalLong.of(statistics.rowsReturned());
       case BYTES_SENT -> OptionalLong.of(statistics.bytesReturned());
       case BATCHES -> OptionalLong.of(statistics.batches());
       case REGIONS -> OptionalLong.of(statistics.regions());
@@ -63,7 +70,7 @@ public enum ScanMetric {
       case STORE_MILLIS -> OptionalLong.of(statistics.storeTime().toMillis());
       case RETRIES -> OptionalLong.of(statistics.retries());
       case WAIT_MILLIS -> OptionalLong.of(statistics.waited().toMillis());
-      case JOIN_KEYS, READ_TIMESTAMP -> OptionalLong.empty();
+      case INDEX_ENTRIES, ROWS_LOOKED_UP, JOIN_KEYS, READ_TIMESTAMP -> OptionalLong.empty();
     };
   }
 }

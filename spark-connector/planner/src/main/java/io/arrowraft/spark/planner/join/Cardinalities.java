@@ -5,10 +5,13 @@ import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.IsNotNull;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.types.TimestampNTZType;
+import org.apache.spark.sql.types.TimestampType;
 
 /** Estimates the number of rows that each operator of a pipeline returns. */
 final class Cardinalities {
@@ -31,12 +34,39 @@ final class Cardinalities {
    * have many values: {@code JOIN (SELECT order_id, SUM(price) FROM items GROUP BY order_id)}.
    */
   static double ofScan(TikvScan scan, PlanScope scope) {
-    long assumedGroups =
+    long assumedGroups = Math.max(1, scan.estimateRowsRead() / ROWS_PER_GROUP);
+    long rows =
         scope.isBelowJoin(scan)
-            ? Math.max(1, scan.estimateRowsRead() / ROWS_PER_GROUP)
-            : TikvScan.UNKNOWN_GROUPS;
+            ? scan.estimateRowsSent(assumedGroups)
+            : ofUnjoinedScan(scan, assumedGroups);
     double selectivity = scan.joinSide().filtersGroups() ? HAVING_SELECTIVITY : 1;
-    return Math.max(1, scan.estimateRowsSent(assumedGroups) * selectivity);
+    return Math.max(1, rows * selectivity);
+  }
+
+  /**
+   * A key without statistics is not assumed to divide groups that are already small, as in {@code
+   * GROUP BY session, DATE(created_at)}.
+   */
+  private static long ofUnjoinedScan(TikvScan scan, long assumedGroups) {
+    long ofKnownKeys = scan.estimateRowsSent(1);
+    return Math.min(
+        scan.estimateRowsSent(TikvScan.UNKNOWN_GROUPS), Math.max(ofKnownKeys, assumedGroups));
+  }
+
+  /**
+   * Estimates the domain of a function of one column. {@code id + 1} has that of the column, but a
+   * function of a timestamp, such as {@code DATE(created_at)}, is assumed to be a period of a
+   * report.
+   */
+  static ColumnDomain ofFunction(Expression value, Attribute column, ColumnDomain domain) {
+    boolean ofTimestamp =
+        column.dataType() instanceof TimestampType || column.dataType() instanceof TimestampNTZType;
+    if (!ofTimestamp || value instanceof Attribute) {
+      return domain;
+    }
+    double periods =
+        Math.min(TikvScan.UNKNOWN_GROUPS, domain.distinctValues().orElse(domain.tableRows()));
+    return new ColumnDomain(OptionalDouble.of(periods), domain.tableRows());
   }
 
   /**
@@ -73,19 +103,19 @@ final class Cardinalities {
 
   /**
    * Estimates {@code GROUP BY city, status} as the number of cities times the number of statuses.
-   * If no key has statistics, several keys count as one.
+   * Keys without statistics only raise the estimate to the assumed number of groups.
    */
   static double ofGroups(PlannedRows input, List<Expression> keys) {
-    double assumedGroups = input.estimatedRows() / ROWS_PER_GROUP;
     double combinations = 1;
-    boolean hasStatistics = false;
+    double assumedGroups = 1;
     for (Expression key : keys) {
       OptionalDouble distinctValues = input.domainOf(key).distinctValues();
-      combinations *= distinctValues.orElse(assumedGroups);
-      hasStatistics |= distinctValues.isPresent();
+      combinations *= distinctValues.orElse(1);
+      if (distinctValues.isEmpty()) {
+        assumedGroups = input.estimatedRows() / ROWS_PER_GROUP;
+      }
     }
-    return Math.max(
-        1, Math.min(combinations, hasStatistics ? input.estimatedRows() : assumedGroups));
+    return Math.max(1, Math.min(input.estimatedRows(), Math.max(combinations, assumedGroups)));
   }
 
   /**

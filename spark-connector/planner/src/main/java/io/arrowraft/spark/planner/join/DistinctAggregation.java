@@ -9,10 +9,10 @@ import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.pushdown.TikvAggregates;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Plans an aggregation with {@code DISTINCT} as two aggregations, of which the first also groups by
@@ -25,47 +25,80 @@ import java.util.stream.IntStream;
  * FROM (SELECT city, customer, MAX(total) AS largest FROM orders GROUP BY city, customer)
  * GROUP BY city
  * }</pre>
+ *
+ * <p>Catalyst turns {@code DISTINCT} aggregates of different values into grouping sets beforehand.
  */
-record DistinctAggregation(List<Expression> keys, List<Aggregations.Call> calls) {
-  Pipeline.Aggregated plan(Pipeline input, String text, double rows) {
-    Pipeline deduplicated =
-        Pipeline.of(new Pipeline.Aggregated(input, inner(), "distinct", input.rows()));
-    return new Pipeline.Aggregated(deduplicated, outer(deduplicated.types()), text, rows);
-  }
+final class DistinctAggregation {
+  private final List<Expression> keys;
+  private final List<Aggregations.Call> calls;
+  private final List<Expression> innerKeys;
+  private final List<AggregateCall> innerCalls = new ArrayList<>();
 
-  /** Returns the step whose columns are the keys, the distinct value, and the other aggregates. */
-  private PlanStep.PartialAggregation inner() {
-    List<Expression> distinctValues =
-        calls.stream()
-            .filter(Aggregations.Call::distinct)
-            .map(each -> each.call().argument().orElseThrow())
-            .distinct()
-            .toList();
+  DistinctAggregation(List<Expression> keys, List<Aggregations.Call> calls) {
+    this.keys = keys;
+    this.calls = calls;
+    List<Aggregations.Call> distinct = calls.stream().filter(Aggregations.Call::distinct).toList();
     NotPushableException.unless(
-        distinctValues.size() == 1, "it has DISTINCT aggregates of several values");
-    List<Expression> groupBy = new ArrayList<>(keys);
-    groupBy.add(TikvAggregates.groupKey(distinctValues.get(0)));
-    return new PlanStep.PartialAggregation(
-        groupBy,
-        calls.stream().filter(each -> !each.distinct()).map(Aggregations.Call::call).toList());
+        distinct.stream().map(each -> Set.copyOf(each.distinctValues())).distinct().count() == 1,
+        "it has DISTINCT aggregates of several values");
+    innerKeys =
+        Stream.of(
+                keys.stream(),
+                distinct.get(0).distinctValues().stream(),
+                distinct.stream().flatMap(each -> each.call().inputs().stream()))
+            .flatMap(values -> values)
+            .distinct()
+            .map(TikvAggregates::groupKey)
+            .toList();
   }
 
-  private PlanStep.PartialAggregation outer(List<DataType> innerTypes) {
-    List<Expression> columns =
-        IntStream.range(0, innerTypes.size())
-            .<Expression>mapToObj(i -> Expression.column(i, innerTypes.get(i)))
-            .toList();
-    Expression distinctValue = columns.get(keys.size());
-    Iterator<Expression> partialResults = columns.listIterator(keys.size() + 1);
-    List<AggregateCall> merges = new ArrayList<>();
-    for (Aggregations.Call each : calls) {
-      AggregateCall call = each.call();
-      NotPushableException.unless(
-          each.distinct() || call.function() != AggregateFunction.COUNT,
-          "a count cannot merge its own results");
-      Expression argument = each.distinct() ? distinctValue : partialResults.next();
-      merges.add(new AggregateCall(call.function(), Optional.of(argument), call.type()));
-    }
-    return new PlanStep.PartialAggregation(columns.subList(0, keys.size()), merges);
+  /**
+   * Returns the replacement for an aggregation of the same calls that would not remove duplicates.
+   */
+  Pipeline.Aggregated replace(Pipeline.Aggregated plain) {
+    var outer =
+        new PlanStep.PartialAggregation(
+            keys.stream().map(this::innerKey).toList(),
+            calls.stream()
+                .map(
+                    each ->
+                        each.distinct()
+                            ? each.call().mapInputs(this::innerKey)
+                            : merge(each.call()))
+                .toList());
+    var inner = new PlanStep.PartialAggregation(innerKeys, innerCalls);
+    Pipeline input = plain.input();
+    Pipeline deduplicated =
+        Pipeline.of(
+            new Pipeline.Aggregated(input, plain.groupingSets(), inner, "distinct", input.rows()));
+    return new Pipeline.Aggregated(deduplicated, List.of(), outer, plain.text(), plain.rows());
+  }
+
+  /**
+   * Adds a call without {@code DISTINCT} to the first aggregation, and returns its counterpart in
+   * the second.
+   */
+  private AggregateCall merge(AggregateCall call) {
+    AggregateFunction function = call.function();
+    NotPushableException.unless(
+        function != AggregateFunction.COUNT, "a count cannot merge its own results");
+    AggregateCall partial =
+        function == AggregateFunction.SQUARED_DEVIATIONS
+            ? new AggregateCall(AggregateFunction.MOMENTS, call.argument(), DataType.BINARY)
+            : call;
+    Optional<AggregateCall> bestOrdering =
+        call.ordering()
+            .map(function == AggregateFunction.MAX_BY ? AggregateCall::max : AggregateCall::min);
+    return new AggregateCall(
+        function, Optional.of(addInner(partial)), bestOrdering.map(this::addInner), call.type());
+  }
+
+  private Expression innerKey(Expression value) {
+    return Expression.column(innerKeys.indexOf(value), value.type());
+  }
+
+  private Expression addInner(AggregateCall call) {
+    innerCalls.add(call);
+    return Expression.column(innerKeys.size() + innerCalls.size() - 1, call.type());
   }
 }

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.planner.join;
 
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.optimizer.GroupingSets;
 import io.arrowraft.spark.planner.optimizer.PartialAggregate;
 import io.arrowraft.spark.planner.optimizer.SortKeyGrouping;
 import io.arrowraft.spark.planner.pipeline.Pipeline;
@@ -28,6 +29,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
+import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.catalyst.plans.logical.UnionLoopRef;
 import scala.Option;
 
@@ -36,7 +38,7 @@ import scala.Option;
  *
  * <p>The vectorized engine lacks some operators. In {@code a JOIN (SELECT k, RANK() OVER (...) FROM
  * b) r ON a.k = r.k}, the SQL server runs the window itself and passes its rows to the join's
- * pipeline. A Spark driver does not run operators, so that join is not translated for it.
+ * pipeline. A join that is pushed down from a Spark job has no such host, so it is not translated.
  */
 public final class PipelinePlanner {
   private final PlanScope scope;
@@ -90,14 +92,31 @@ public final class PipelinePlanner {
             .noneMatch(each -> each instanceof CTERelationRef || each instanceof UnionLoopRef);
   }
 
+  /**
+   * Returns the pipeline for a whole plan, including the operators that remain for the host. Throws
+   * {@link NotPushableException} if its result has nested columns.
+   */
+  public static PlannedRows withHostOperators(LogicalPlan plan) {
+    return new PipelinePlanner(plan, /* hostHasOperators= */ true).input(plan);
+  }
+
   private LogicalPlan rewrite(LogicalPlan node, RowLimit limit) {
     Optional<PlannedRows> rows = Optional.empty();
     if (node instanceof Sort sort && sort.global() && isSelfContained(node)) {
       rows = NotPushableException.attempt(() -> sort(sort, limit));
-    } else if (node instanceof Join || node instanceof Aggregate) {
+    } else if (node instanceof Join || node instanceof Aggregate || isWorthVectorizing(node)) {
       rows = vectorized(node);
     }
     return rows.map(found -> toPlan(found, node)).orElseGet(() -> withRewrittenInputs(node, limit));
+  }
+
+  /**
+   * Returns whether a node is a filter that the stores cannot apply, and that may discard many
+   * rows: {@code HAVING}, or a comparison with a subquery.
+   */
+  private static boolean isWorthVectorizing(LogicalPlan node) {
+    return node instanceof Filter filter
+        && (filter.child() instanceof Aggregate || !SingleRowSubqueries.of(filter).isEmpty());
   }
 
   private LogicalPlan withRewrittenInputs(LogicalPlan node, RowLimit limit) {
@@ -110,13 +129,22 @@ public final class PipelinePlanner {
     if (scan.isPresent()) {
       return scan(scan.get(), Trees.list(node.output()));
     } else if (node instanceof Filter filter) {
-      return input(filter.child()).filter(Trees.conjuncts(filter.condition()));
+      return filter(filter);
+    } else if (node instanceof Union union && hostHasOperators) {
+      // Below a pushed join, Spark's tasks read the branches in parallel instead.
+      return PlannedRows.concatenate(
+          Trees.list(union.children()).stream().map(this::input).toList(),
+          Trees.list(union.output()));
     } else if (node instanceof Project project) {
       return project(project);
     } else if (node instanceof Join join) {
       return join(join);
     } else if (node instanceof Aggregate aggregate) {
-      return aggregate(SortKeyGrouping.inline(aggregate));
+      Aggregate onStrings = SortKeyGrouping.inline(aggregate);
+      return aggregate(
+          hostHasOperators
+              ? new AggregationPlacement(scope, this::input).choose(onStrings)
+              : onStrings);
     } else if (node instanceof Sort sort && sort.global()) {
       return sort(sort, RowLimit.NONE);
     }
@@ -139,6 +167,13 @@ public final class PipelinePlanner {
         output,
         domains,
         scope);
+  }
+
+  private PlannedRows filter(Filter filter) {
+    PlannedRows rows = input(filter.child());
+    return hostHasOperators && !SingleRowSubqueries.of(filter).isEmpty()
+        ? SingleRowSubqueries.filter(filter, rows, this::input)
+        : rows.filter(Trees.conjuncts(filter.condition()));
   }
 
   /**
@@ -167,10 +202,10 @@ public final class PipelinePlanner {
 
   /**
    * Aggregates in two phases where possible, because the stores or several threads can run the
-   * first. {@code SUM(total)} can be split in that way, and {@code COUNT(DISTINCT city)} cannot.
+   * first. {@code SUM(total)} can be split in that way, and {@code MEDIAN(total)} cannot.
    */
   private PlannedRows aggregate(Aggregate aggregate) {
-    PlannedRows input = input(aggregate.child());
+    PlannedRows input = input(GroupingSets.inputOf(aggregate));
     if (isAggregatedByScan(input.pipeline())) {
       return results(aggregate, Aggregations.merge(aggregate, input));
     }
@@ -191,7 +226,7 @@ public final class PipelinePlanner {
   private PlannedRows aggregateInTwoPhases(
       Aggregate aggregate, PartialAggregate split, PlannedRows input) {
     PlannedRows partial = Aggregations.partial(split, input);
-    Aggregate merge = split.merge(aggregate.child());
+    Aggregate merge = split.merge(GroupingSets.inputOf(aggregate));
     return NotPushableException.attempt(() -> Aggregations.merge(merge, partial))
         .map(groups -> results(aggregate, groups))
         .orElseGet(() -> finishInHost(aggregate, partial, split::merge));

@@ -32,6 +32,11 @@ final class PlanScope {
     return calls;
   }
 
+  /** Registers a scan that a rewrite of a join has created. */
+  void markBelowJoin(TikvScan scan) {
+    joinedScans.add(scan);
+  }
+
   boolean isBelowJoin(TikvScan scan) {
     return joinedScans.contains(scan);
   }

@@ -54,6 +54,13 @@ public final class PlannedRows {
     this.scope = scope;
   }
 
+  /** Returns the {@code UNION ALL} of some rows. The domains of its columns are unknown. */
+  static PlannedRows concatenate(List<PlannedRows> branches, List<Attribute> output) {
+    Pipeline.Source union =
+        new Pipeline.Concatenated(branches.stream().map(PlannedRows::pipeline).toList());
+    return new PlannedRows(Pipeline.of(union), output, Map.of(), branches.get(0).scope);
+  }
+
   public Pipeline pipeline() {
     return pipeline;
   }
@@ -90,14 +97,15 @@ public final class PlannedRows {
     return Columns.translator(output, calls());
   }
 
-  /**
-   * Returns the domain of an expression. One with a single column, such as {@code id + 1}, is
-   * assumed to have that column's domain. The distinct values of {@code a + b} are unknown.
-   */
+  /** Returns the domain of an expression. The distinct values of {@code a + b} are unknown. */
   ColumnDomain domainOf(Expression value) {
     ColumnDomain unknown = new ColumnDomain(OptionalDouble.empty(), Math.max(1, estimatedRows()));
     List<Attribute> columns = Trees.list(value.references().toSeq());
-    return columns.size() == 1 ? domains.getOrDefault(columns.get(0).exprId(), unknown) : unknown;
+    if (columns.size() != 1) {
+      return unknown;
+    }
+    Attribute column = columns.get(0);
+    return Cardinalities.ofFunction(value, column, domains.getOrDefault(column.exprId(), unknown));
   }
 
   /**

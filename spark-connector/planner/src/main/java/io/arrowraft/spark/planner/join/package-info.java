@@ -10,7 +10,8 @@
  *   <li>{@code InnerJoins} orders the inner joins of a {@code JoinGraph}, and {@code DirectedJoin}
  *       chooses the sides of an outer, semi or anti join. Both create a {@code HashJoin} on {@code
  *       EquivalentKeys}.
- *   <li>{@code Aggregations} translates an aggregation.
+ *   <li>{@code Aggregations} translates an aggregation, and {@code AggregationPlacement} may move a
+ *       part of it below the joins.
  *   <li>{@code Cardinalities} has all estimates and the assumptions behind them.
  * </ol>
  *

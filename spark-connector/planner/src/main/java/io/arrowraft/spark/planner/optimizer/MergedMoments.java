@@ -2,23 +2,19 @@ package io.arrowraft.spark.planner.optimizer;
 
 import java.nio.ByteBuffer;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.connector.catalog.functions.AggregateFunction;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructType;
 
 /**
  * Aggregate function that merges the partial moments (count, mean and sum of squared deviations)
- * from the stores, using the formula of Chan, Golub and LeVeque (1979). The result is the
- * aggregation buffer of Spark's variance functions.
+ * from the stores, using the formula of Chan, Golub and LeVeque (1979). The result is the sum of
+ * squared deviations of all values.
  */
-record MergedMoments() implements AggregateFunction<double[], InternalRow> {
+public record MergedMoments() implements AggregateFunction<double[], Double> {
   private static final int COUNT = 0;
   private static final int MEAN = 1;
   private static final int SQUARES = 2;
-  private static final StructType BUFFER =
-      StructType.fromDDL("n DOUBLE NOT NULL, avg DOUBLE NOT NULL, m2 DOUBLE NOT NULL");
 
   @Override
   public String name() {
@@ -32,7 +28,7 @@ record MergedMoments() implements AggregateFunction<double[], InternalRow> {
 
   @Override
   public DataType resultType() {
-    return BUFFER;
+    return DataTypes.DoubleType;
   }
 
   @Override
@@ -69,7 +65,7 @@ record MergedMoments() implements AggregateFunction<double[], InternalRow> {
   }
 
   @Override
-  public InternalRow produceResult(double[] moments) {
-    return new GenericInternalRow(new Object[] {moments[COUNT], moments[MEAN], moments[SQUARES]});
+  public Double produceResult(double[] moments) {
+    return moments[SQUARES];
   }
 }

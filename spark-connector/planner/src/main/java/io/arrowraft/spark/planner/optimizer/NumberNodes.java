@@ -19,10 +19,12 @@ import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.IntegralDivide;
 import org.apache.spark.sql.catalyst.expressions.IsNotNull;
 import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.MakeDecimal;
 import org.apache.spark.sql.catalyst.expressions.NaNvl;
 import org.apache.spark.sql.catalyst.expressions.Rint;
 import org.apache.spark.sql.catalyst.expressions.Round;
 import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
+import org.apache.spark.sql.catalyst.expressions.UnscaledValue;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.DecimalType;
 import org.apache.spark.sql.types.LongType;
@@ -32,6 +34,12 @@ final class NumberNodes {
   private NumberNodes() {}
 
   static void addTo(NodeTranslations nodes) {
+    nodes.add(
+        UnscaledValue.class,
+        (node, translator) -> translator.translate(UnscaledDecimals.asArithmetic(node)));
+    nodes.add(
+        MakeDecimal.class,
+        (node, translator) -> translator.translate(UnscaledDecimals.asArithmetic(node)));
     nodes.add(
         UnaryMinus.class,
         (minus, translator) -> translator.operator("-", minus, minus.failOnError()));

@@ -19,20 +19,21 @@ import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.types.DataTypes;
 import scala.Option;
 
-/** The two halves of an aggregation over an input other than a scan. See {@link SplitAggregate}. */
+/** The two halves of an aggregation over an input other than a scan. See {@code SplitAggregate}. */
 public final class PartialAggregate {
   private final StoreAggregateBuilder parts;
-  private final LogicalPlan merge;
+  private final SplitAggregate split;
   private final PlanStep.PartialAggregation step;
 
   /**
    * Splits an aggregation.
    *
+   * @param input translates expressions over {@link GroupingSets#inputOf}
    * @throws NotPushableException if the engine cannot compute partial results for it
    */
-  public PartialAggregate(Aggregate aggregate, CatalystExpressions input, boolean floatingSum) {
-    parts = new StoreAggregateBuilder(input, floatingSum, List.of());
-    merge = SplitAggregate.of(aggregate, parts);
+  public PartialAggregate(Aggregate aggregate, CatalystExpressions input) {
+    parts = new StoreAggregateBuilder(input, List.of());
+    split = new SplitAggregate(aggregate, parts);
     step = parts.step();
   }
 
@@ -53,7 +54,7 @@ public final class PartialAggregate {
    * Returns the aggregation that merges partial results, which have the columns {@link #output}.
    */
   public Aggregate merge(LogicalPlan partialResults) {
-    return (Aggregate) merge.withNewChildren(Trees.seq(List.of(partialResults)));
+    return split.merge(partialResults);
   }
 
   /**
@@ -85,8 +86,8 @@ public final class PartialAggregate {
               new IsNull(argumentOf(call)),
               new Literal(0L, DataTypes.LongType),
               new Literal(1L, DataTypes.LongType));
-      case SUM, MIN, MAX, FIRST, BIT_AND, BIT_OR, BIT_XOR -> argumentOf(call);
-      case MOMENTS, HLL_SKETCH ->
+      case SUM, MIN, MAX, MIN_BY, MAX_BY, FIRST, BIT_AND, BIT_OR, BIT_XOR -> argumentOf(call);
+      case MOMENTS, SQUARED_DEVIATIONS, HLL_SKETCH ->
           throw new NotPushableException(
               "only stores compute partial results of " + call.function());
     };

@@ -5,6 +5,7 @@ import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.pushdown.TikvOrder;
 import io.arrowraft.spark.planner.pushdown.VariantColumns;
+import io.arrowraft.spark.planner.scan.ScanRelations;
 import io.arrowraft.spark.planner.scan.ScanRewrite;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +22,13 @@ import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
 import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
-import org.apache.spark.sql.catalyst.plans.logical.Expand;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LocalLimit;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
+import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import scala.collection.immutable.Seq;
@@ -65,17 +66,13 @@ public final class PushDownRule extends Rule<LogicalPlan> {
           .map(input -> FieldPruning.apply((Project) narrowed(project, input)))
           .orElse(node);
     }
-    if (node instanceof Aggregate aggregate && aggregate.child() instanceof Expand expand) {
-      NotPushableException why =
-          new NotPushableException(
-              "Spark expands rows for grouping sets or multiple DISTINCT aggregates");
-      return ScanInput.of(expand.child())
-          .map(input -> withChild(node, explained(expand, input, "aggregation", why)))
+    if (node instanceof Aggregate aggregate && aggregate.child() instanceof Union union) {
+      return NotPushableException.attempt(() -> UnionAggregation.push(aggregate, union))
           .orElse(node);
     }
     if (node instanceof Aggregate original) {
       Aggregate aggregate = SortKeyGrouping.inline(original);
-      return ScanInput.of(aggregate.child())
+      return ScanInput.of(GroupingSets.inputOf(aggregate))
           .map(input -> aggregated(aggregate, input))
           .orElse(node);
     }
@@ -155,7 +152,14 @@ public final class PushDownRule extends Rule<LogicalPlan> {
 
   private static LogicalPlan aggregated(Aggregate aggregate, ScanInput input) {
     try {
-      return SplitAggregate.of(aggregate, withoutFilters(input));
+      ScanInput rows = withoutFilters(input);
+      return GroupingSets.of(aggregate)
+          .filter(sets -> SeparateGroupingSets.isWorthwhile(aggregate, sets))
+          .flatMap(
+              sets ->
+                  NotPushableException.attempt(
+                      () -> SeparateGroupingSets.push(aggregate, sets, rows)))
+          .orElseGet(() -> SplitAggregate.of(aggregate, rows));
     } catch (NotPushableException why) {
       return explained(aggregate, input, "aggregation", why);
     }
@@ -238,7 +242,8 @@ public final class PushDownRule extends Rule<LogicalPlan> {
       LogicalPlan operator, ScanInput input, String what, NotPushableException why) {
     ScanRewrite scan = input.scan().rewrite();
     scan.explain(what, why);
-    return withChild(operator, input.over(scan.build()));
+    LogicalPlan leaf = ScanRelations.withScan(input.relation(), scan.build());
+    return operator.transformUp(Trees.everywhere(node -> node.children().isEmpty() ? leaf : node));
   }
 
   private static LogicalPlan withChild(LogicalPlan operator, LogicalPlan child) {

@@ -33,7 +33,6 @@ import org.apache.spark.sql.types.TimestampType;
  */
 final class StoreAggregateBuilder {
   private final CatalystExpressions expressions;
-  private final boolean floatingSum;
 
   /** The columns of the input's primary key; empty if it has none. */
   private final List<Expression> primaryKey;
@@ -45,10 +44,9 @@ final class StoreAggregateBuilder {
   private final Map<Expression, Attribute> keys = new LinkedHashMap<>();
   private final Map<AggregateCall, Attribute> aggregates = new LinkedHashMap<>();
 
-  StoreAggregateBuilder(
-      CatalystExpressions expressions, boolean floatingSum, List<Expression> primaryKey) {
+  StoreAggregateBuilder(CatalystExpressions expressions, List<Expression> primaryKey) {
     this.expressions = expressions;
-    this.floatingSum = floatingSum;
+
     this.primaryKey = primaryKey;
   }
 
@@ -57,7 +55,6 @@ final class StoreAggregateBuilder {
     TableSchema schema = input.scan().schema();
     return new StoreAggregateBuilder(
         new CatalystExpressions(input, scan.calls()),
-        scan.options().floatingSum(),
         schema.primaryKeyColumns().stream()
             .<Expression>map(
                 column -> Expression.column(schema.indexOf(column.id()), column.type()))
@@ -80,7 +77,7 @@ final class StoreAggregateBuilder {
   }
 
   Expression summand(org.apache.spark.sql.catalyst.expressions.Expression value) {
-    return TikvAggregates.summand(translate(value), floatingSum);
+    return TikvAggregates.summand(translate(value));
   }
 
   /**
@@ -119,6 +116,23 @@ final class StoreAggregateBuilder {
     return column;
   }
 
+  /** Returns whether a value is a string that is the same in all rows of a partial result. */
+  boolean groupsByString(org.apache.spark.sql.catalyst.expressions.Expression value) {
+    return CollationCalls.isBinaryString(value.dataType()) && keys.containsKey(translate(value));
+  }
+
+  Expression scalar(org.apache.spark.sql.catalyst.expressions.Expression value) {
+    Expression argument = translate(value);
+    NotPushableException.unless(
+        argument.type().isScalar(), "stores do not aggregate " + argument.type().sql());
+    return argument;
+  }
+
+  /** Translates an argument that Spark evaluates only for the rows whose value it keeps. */
+  Expression lazyArgument(org.apache.spark.sql.catalyst.expressions.Expression value) {
+    return expressions.calls().requireInfallible(scalar(value));
+  }
+
   Attribute add(AggregateCall call) {
     return aggregates.computeIfAbsent(
         call,
@@ -130,15 +144,9 @@ final class StoreAggregateBuilder {
   /** Adds an aggregate whose result has the type of its argument. */
   Attribute ofOwnType(
       AggregateFunction function, org.apache.spark.sql.catalyst.expressions.Expression value) {
-    Expression argument = translate(value);
-    NotPushableException.unless(
-        argument.type().isScalar(), "stores do not aggregate " + argument.type().sql());
+    Expression argument = function == AggregateFunction.FIRST ? lazyArgument(value) : scalar(value);
     if (function == AggregateFunction.MIN || function == AggregateFunction.MAX) {
       TikvAggregates.ordered(argument);
-    } else if (function == AggregateFunction.FIRST) {
-      expressions
-          .calls()
-          .requireInfallible(argument); // Spark stops evaluating it once it has a value
     }
     return add(new AggregateCall(function, Optional.of(argument), argument.type()));
   }

@@ -8,6 +8,9 @@
  *   <li>{@code PushDownRule} pushes down the remaining filters, aggregates and top-N operators.
  *       {@code CatalystExpressions} translates their expressions, and {@code SplitAggregate}
  *       divides an aggregate between the stores and the host.
+ *   <li>{@code ExpandedPartials} and {@code SeparateGroupingSets} push {@code GroupingSets} down.
+ *       {@code UnionAggregation} and {@code EagerAggregation} push an aggregation through unions
+ *       and joins.
  *   <li>{@code HavingPushDown} lets the stores omit complete groups, and {@code FieldPruning} drops
  *       the struct fields that only a pushed filter needed.
  *   <li>{@code VariantExtractionRule} replaces the variants that scans return with the parts that

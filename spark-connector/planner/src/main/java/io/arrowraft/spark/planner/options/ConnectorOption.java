@@ -140,14 +140,18 @@ public enum ConnectorOption {
       65_536,
       "Minimum number of rows in a table for `count`, `min` and `max` of the whole table"
           + " to be computed from column chunk headers, without a Spark job."),
-  FLOATING_SUM(
-      "pushdown.floating-sum",
+  DRIVER_ROWS_MIN(
+      "pushdown.driver.rows.min",
       Group.READ,
-      FLAG,
-      false,
-      "Whether the stores compute aggregates that add floating-point numbers: `sum` and"
-          + " `avg` of doubles, `avg` of `BIGINT`, `variance` and `stddev`. The least"
-          + " significant bits of the result then depend on the region boundaries."),
+      atLeast(0),
+      100_000,
+      "Minimum number of rows in the largest scan of an aggregating query for the driver to complete the query without a Spark job."),
+  DRIVER_REGIONS_MAX(
+      "pushdown.driver.regions.max",
+      Group.READ,
+      atLeast(0),
+      8,
+      "Maximum number of regions in each scan of a query that the driver completes without a Spark job. With 0, it completes none."),
   COLUMNAR(
       "columnar",
       Group.READ,

@@ -33,8 +33,8 @@ import scala.jdk.javaapi.CollectionConverters;
  * @param joinsRowsMax maximum estimated number of rows that the driver reads for a pushed join
  * @param headersRowsMin minimum row count of a table for the planner to compute count, min and max
  *     from chunk headers
- * @param floatingSum whether stores may sum floating-point numbers, in which case rounding depends
- *     on region boundaries
+ * @param driverRowsMin minimum row count of the largest scan of a query that the driver completes
+ * @param driverRegionsMax maximum number of regions in each scan of such a query
  * @param columnar whether stores may read and build column chunks
  * @param autoStatistics whether missing and outdated statistics are collected in the background
  * @param batchRows maximum number of rows in a batch
@@ -60,7 +60,8 @@ public record TikvReadOptions(
     long joinsRowsMin,
     long joinsRowsMax,
     long headersRowsMin,
-    boolean floatingSum,
+    long driverRowsMin,
+    long driverRegionsMax,
     boolean columnar,
     boolean autoStatistics,
     int batchRows,
@@ -120,7 +121,8 @@ public record TikvReadOptions(
         ConnectorOption.JOINS_ROWS_MIN.number(options),
         ConnectorOption.JOINS_ROWS_MAX.number(options),
         ConnectorOption.HEADERS_ROWS_MIN.number(options),
-        ConnectorOption.FLOATING_SUM.flag(options),
+        ConnectorOption.DRIVER_ROWS_MIN.number(options),
+        ConnectorOption.DRIVER_REGIONS_MAX.number(options),
         ConnectorOption.COLUMNAR.flag(options),
         ConnectorOption.AUTO_STATISTICS.flag(options),
         (int) ConnectorOption.BATCH_ROWS.number(options),

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.planner.pipeline;
 
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
+import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.function.EvaluationException;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.options.ConnectorOption;
@@ -11,29 +12,30 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.spark.SparkArithmeticException;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.Option;
 
 /**
- * The outcome of the part of a pushed join that runs on the Spark driver. Exactly one component is
- * present.
+ * The outcome of the part of a pipeline that runs on the Spark driver. Exactly one of the optional
+ * components is present.
  *
  * @param inStores the scan, with all steps, that Spark's tasks read
- * @param replacement the result as a local relation, or the original join if the driver abandoned
- *     it
+ * @param replacement the result as a local relation, or the original plan if the driver abandoned
+ *     the pipeline
+ * @param read the work of the scans, if the driver has computed the result
  */
-record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> replacement) {
+record DriverExecution(
+    Optional<PipelineInput> inStores, Optional<LogicalPlan> replacement, ReadStatistics read) {
   private static final Logger LOG = LoggerFactory.getLogger(DriverExecution.class);
 
-  /** All pushed joins of the process together may use the heap's size divided by this number. */
+  /** All pipelines of the process together may use the heap's size divided by this number. */
   private static final int HEAP_SHARE = 4;
 
   /** Maximum size of a result that the driver computes. Spark sends its rows within the tasks. */
@@ -53,36 +55,24 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
   static DriverExecution run(
       Pipeline pipeline, boolean ansi, List<Attribute> output, LogicalPlan original) {
     long rowsMax = pipeline.scans().get(0).pipelineInput().options().joinsRowsMax();
-    Driver driver = new Driver(2.0 * rowsMax);
-    try (PipelineExecution execution =
-        new PipelineExecution(new PipelineRun(driver, ansi, PipelineProfile.OFF), pipeline)) {
+    Driver driver = new Driver(2.0 * rowsMax, ansi);
+    try (PipelineExecution execution = new PipelineExecution(driver.run, pipeline)) {
       Optional<PipelineInput> inStores = execution.inStores(rowsMax / 2.0);
       if (inStores.isPresent()) {
-        return new DriverExecution(inStores, Optional.empty());
+        return new DriverExecution(inStores, Optional.empty(), ReadStatistics.NONE);
       }
       if (execution.sourceRows() > 2.0 * rowsMax) {
         throw new TooLarge("its build sides do not fit in a request");
       }
-      List<InternalRow> result = new ArrayList<>();
-      PipelineHost.Rows rows = execution.rows();
-      long bytes = 0;
-      for (InternalRow row = rows.next(); row != null; row = rows.next()) {
-        bytes += sizeOf(row, output);
-        if (bytes > RESULT_BYTES_MAX) {
-          throw new TooLarge("its result has more than " + RESULT_BYTES_MAX + " bytes");
-        }
-        result.add(row);
-      }
-      return replacedBy(
-          new LocalRelation(Trees.seq(output), Trees.seq(result), false, Option.empty()));
+      LogicalPlan result = Trees.localRelation(output, collect(execution.rows(), output));
+      return new DriverExecution(Optional.empty(), Optional.of(result), driver.read);
     } catch (TooLarge
         | MemoryLimitExceeded
         | EvaluationException
         | SparkArithmeticException failure) {
       // Spark's own operators decide whether an overflow is an error.
-      LOG.info(
-          "Abandoned a pushed join, which Spark runs instead: reason={}", failure.getMessage());
-      return replacedBy(original);
+      LOG.info("Abandoned a pipeline, which Spark runs instead: reason={}", failure.getMessage());
+      return new DriverExecution(Optional.empty(), Optional.of(original), ReadStatistics.NONE);
     } finally {
       driver.release(driver.reserved);
     }
@@ -93,8 +83,19 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
         <= RESULT_BYTES_MAX;
   }
 
-  private static DriverExecution replacedBy(LogicalPlan plan) {
-    return new DriverExecution(Optional.empty(), Optional.of(plan));
+  private static List<InternalRow> collect(PipelineHost.Rows rows, List<Attribute> columns) {
+    try (rows) {
+      List<InternalRow> result = new ArrayList<>();
+      long bytes = 0;
+      for (InternalRow row = rows.next(); row != null; row = rows.next()) {
+        bytes += sizeOf(row, columns);
+        if (bytes > RESULT_BYTES_MAX) {
+          throw new TooLarge("its result has more than " + RESULT_BYTES_MAX + " bytes");
+        }
+        result.add(row);
+      }
+      return result;
+    }
   }
 
   private static long sizeOf(InternalRow row, List<Attribute> columns) {
@@ -110,7 +111,7 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
     return bytes;
   }
 
-  /** Thrown when a join needs more of the driver than its estimate allowed. */
+  /** Thrown when a pipeline needs more of the driver than its estimate allowed. */
   private static final class TooLarge extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -122,12 +123,20 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
   /** Runs pipelines on the calling thread only. */
   private static final class Driver implements PipelineHost {
     private final double rowsMax;
+    private final PipelineRun run;
+    private ReadStatistics read = ReadStatistics.NONE;
     private long received;
     private long reserved;
     private int checks;
 
-    Driver(double rowsMax) {
+    Driver(double rowsMax, boolean ansi) {
       this.rowsMax = rowsMax;
+      this.run = new PipelineRun(this, ansi, PipelineProfile.OFF);
+    }
+
+    @Override
+    public void onScanned(Supplier<ReadStatistics> statistics) {
+      read = read.plus(statistics.get());
     }
 
     @Override
@@ -135,7 +144,7 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
       long limit = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
       if (RESERVED_BYTES.addAndGet(bytes) > limit) {
         RESERVED_BYTES.addAndGet(-bytes);
-        throw new TooLarge("pushed joins need more than " + limit + " bytes of the driver's heap");
+        throw new TooLarge("pipelines need more than " + limit + " bytes of the driver's heap");
       }
       reserved += bytes;
     }
@@ -149,7 +158,7 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
     @Override
     public void checkCancelled() {
       if (Thread.currentThread().isInterrupted()) {
-        throw new CancellationException("Interrupted while computing a pushed join");
+        throw new CancellationException("Interrupted while computing a pipeline");
       } else if (++checks > CHECKS_MAX) {
         throw new TooLarge("the driver has joined too many pairs of rows");
       }
@@ -180,7 +189,7 @@ record DriverExecution(Optional<PipelineInput> inStores, Optional<LogicalPlan> r
 
     @Override
     public Rows open(LogicalPlan plan) {
-      throw new IllegalStateException("A pushed join cannot read from " + plan.nodeName());
+      return DriverOperators.open(plan, scan -> collect(run.rows(scan.pipeline()), scan.output()));
     }
   }
 }

@@ -46,9 +46,31 @@ public record Pipeline(Source source, List<Step> steps) {
   public record HostRows(LogicalPlan plan, List<TikvScan> scans, List<DataType> types, double rows)
       implements Source {}
 
-  /** The complete groups of another pipeline's rows. */
+  /** The rows of several pipelines with the same types, one after the other. */
+  public record Concatenated(List<Pipeline> branches) implements Source {
+    @Override
+    public List<DataType> types() {
+      return branches.get(0).types();
+    }
+
+    @Override
+    public double rows() {
+      return branches.stream().mapToDouble(Pipeline::rows).sum();
+    }
+  }
+
+  /**
+   * The complete groups of another pipeline's rows.
+   *
+   * @param groupingSets if there are any, the aggregation receives each input row once through each
+   *     of these projections
+   */
   public record Aggregated(
-      Pipeline input, PlanStep.PartialAggregation aggregation, String text, double rows)
+      Pipeline input,
+      List<PlanStep.Projection> groupingSets,
+      PlanStep.PartialAggregation aggregation,
+      String text,
+      double rows)
       implements Source {
     @Override
     public List<DataType> types() {
@@ -161,7 +183,7 @@ public record Pipeline(Source source, List<Step> steps) {
   public Stream<Pipeline> tree() {
     Stream<Pipeline> inputs =
         Stream.concat(
-            input().stream(),
+            source instanceof Concatenated union ? union.branches().stream() : input().stream(),
             steps.stream().flatMap(step -> step.build().stream()).map(Build::pipeline));
     return Stream.concat(Stream.of(this), inputs.flatMap(Pipeline::tree));
   }

@@ -28,7 +28,7 @@ public final class PipelineEstimate {
   private double rowsReceived;
   private double bufferedBytes;
 
-  PipelineEstimate(Pipeline root) {
+  public PipelineEstimate(Pipeline root) {
     this.root = root;
     rows = simulate(root);
   }
@@ -98,6 +98,8 @@ public final class PipelineEstimate {
     } else if (pipeline.input().isPresent()) {
       buffer(pipeline.source().types(), costs.sourceRows());
       simulate(pipeline.input().get());
+    } else if (pipeline.source() instanceof Pipeline.Concatenated union) {
+      union.branches().forEach(this::simulate);
     } else if (pipeline.source() instanceof Pipeline.Scan) {
       rowsReceived += costs.sourceRows();
     }

@@ -2,12 +2,10 @@ package io.arrowraft.spark.planner.pipeline;
 
 import io.arrowraft.coprocessor.engine.BatchExecutor;
 import io.arrowraft.coprocessor.engine.StepProbes;
-import io.arrowraft.coprocessor.engine.aggregate.FinalAggregation;
 import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.join.BuildRowsCodec;
 import io.arrowraft.coprocessor.engine.join.JoinTable;
-import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.operator.RowOrder;
 import io.arrowraft.coprocessor.engine.source.BatchReader;
@@ -32,9 +30,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.jspecify.annotations.Nullable;
 
@@ -43,12 +42,8 @@ final class PipelineExecution implements AutoCloseable {
   /** Maximum encoded size of the build sides in one plan. The rest of a plan is for key sets. */
   static final int SENT_BYTES_MAX = PlanCodec.PLAN_BYTES_MAX / 4 * 3;
 
-  /** A worker emits partial groups at this size, because larger tables miss the CPU caches. */
-  private static final long PARTIAL_BYTES_MAX = 4L << 20;
-
-  private static final long UNLIMITED_BYTES = Long.MAX_VALUE / 2;
   private static final int HOST_BATCH_BYTES = 1 << 20;
-  private static final int ROWS_PER_THREAD_MIN = 50_000;
+  static final int ROWS_PER_THREAD_MIN = 50_000;
   private static final SystemRandom RANDOM = new SystemRandom();
 
   private final PipelineRun run;
@@ -82,8 +77,8 @@ final class PipelineExecution implements AutoCloseable {
     this.pipeline = pipeline;
     host = run.host;
     costs = new PipelineCosts(pipeline, run.filters);
-    memory = bufferBudget();
-    meter = meter(() -> false);
+    memory = run.bufferBudget();
+    meter = run.meter(() -> false);
     builds = new BufferedRows[pipeline.steps().size()];
   }
 
@@ -216,14 +211,17 @@ final class PipelineExecution implements AutoCloseable {
     return tables;
   }
 
+  /**
+   * The host's operators and the branches of a union start on this thread, and sorted rows must
+   * keep their order.
+   */
+  private boolean hasSerialSource() {
+    return bufferedProbe == null
+        && !(pipeline.source() instanceof Pipeline.Scan
+            || pipeline.source() instanceof Pipeline.Aggregated);
+  }
+
   private int threadCount() {
-    // The host's operators are confined to this thread, and sorted rows must keep their order.
-    boolean hasSerialSource =
-        pipeline.source() instanceof Pipeline.HostRows
-            || pipeline.source() instanceof Pipeline.Sorted;
-    if (bufferedProbe == null && hasSerialSource) {
-      return 1;
-    }
     double rows = bufferedProbe == null ? costs.sourceRows() : bufferedProbe.count();
     return (int) Math.max(1, Math.min(host.threads(), rows / ROWS_PER_THREAD_MIN));
   }
@@ -232,6 +230,10 @@ final class PipelineExecution implements AutoCloseable {
     Pipeline.Source source = pipeline.source();
     if (source instanceof Pipeline.Scan scan) {
       return reader(Pipeline.of(scan), run.start(scan.scan(), scan.scan().pipelineInput()));
+    } else if (source instanceof Pipeline.Concatenated union) {
+      BranchReader branches = new BranchReader(run, union.branches());
+      cleanups.add(branches::close);
+      return branches;
     } else if (source instanceof Pipeline.HostRows hosted) {
       return openHostRows(hosted);
     } else if (source instanceof Pipeline.Sorted sorted) {
@@ -256,25 +258,17 @@ final class PipelineExecution implements AutoCloseable {
 
   private BatchReader aggregate(Pipeline.Aggregated groups) {
     BufferedRows rows = new BufferedRows(groups.types(), memory);
-    MemoryBudget state = bufferBudget();
-    try {
-      FinalAggregation aggregation =
-          new FinalAggregation(
-              groups.aggregation(), new ExpressionCompiler(run.ansi, state, meter), state, rows);
-      drain(groups.input(), aggregation::add);
-      aggregation.finish();
-    } finally {
-      state.close();
-    }
+    new ParallelAggregation(run, groups).appendTo(rows);
     return BatchReader.of(rows, IntUnaryOperator.identity());
   }
 
   /** Opens a request that contains the scan and the steps of {@code pushed}. */
   private BatchReader reader(Pipeline pushed, PipelineInput input) {
-    MemoryBudget inFlight = bufferBudget();
+    MemoryBudget inFlight = run.bufferBudget();
     TableReader scan = input.open();
     ScanReader reader = new ScanReader(scan, host, inFlight);
     cleanups.add(() -> run.profile.afterScan(pushed, scan::statistics));
+    cleanups.add(() -> host.onScanned(scan::statistics));
     cleanups.add(reader::close);
     return reader;
   }
@@ -287,19 +281,36 @@ final class PipelineExecution implements AutoCloseable {
 
   /** Runs the steps before {@code end}. The sink is called by one thread at a time. */
   private void drain(int end, Consumer<RowBatch> sink) {
+    Object lock = new Object();
+    Consumer<RowBatch> serialized =
+        batch -> {
+          synchronized (lock) {
+            sink.accept(batch);
+          }
+        };
+    drain(end, /* sinkThreads= */ 1, compiler -> serialized);
+  }
+
+  /**
+   * Runs the steps before {@code end}, with a sink for each thread.
+   *
+   * @param sinkThreads the number of threads that the work of the sinks justifies
+   * @param sinks creates a sink from the compiler, and thus the memory, of its thread
+   */
+  void drain(int end, int sinkThreads, Function<ExpressionCompiler, Consumer<RowBatch>> sinks) {
     Work work = open(end);
-    Consumer<RowBatch> timed = run.profile.timed(sink);
+    UnaryOperator<Consumer<RowBatch>> timed = run.profile.sinkTimer();
     Workers.run(
         host.executor(),
-        work.threads(),
+        hasSerialSource() ? 1 : Math.max(work.threads(), sinkThreads),
         stopped -> {
-          MemoryBudget budget = workerBudget();
+          MemoryBudget budget = run.workerBudget();
           try {
-            BatchExecutor executor = executor(work, budget, meter(stopped));
+            WorkMeter workMeter = run.meter(stopped);
+            BatchExecutor executor = executor(work, budget, workMeter);
+            Consumer<RowBatch> sink = timed.apply(sinks.apply(run.compiler(budget, workMeter)));
             for (RowBatch batch = executor.next(); batch != null; batch = executor.next()) {
-              synchronized (work) {
-                timed.accept(batch);
-              }
+              sink.accept(batch);
             }
           } finally {
             budget.close();
@@ -312,8 +323,8 @@ final class PipelineExecution implements AutoCloseable {
     return new BatchRows(this::startOnThisThread, this::close);
   }
 
-  private BatchExecutor startOnThisThread() {
-    MemoryBudget budget = workerBudget();
+  BatchExecutor startOnThisThread() {
+    MemoryBudget budget = run.workerBudget();
     cleanups.add(budget::close);
     return executor(open(builds.length), budget, meter);
   }
@@ -324,36 +335,9 @@ final class PipelineExecution implements AutoCloseable {
         work.types(),
         work.steps(),
         work.tables()::get,
-        new ExpressionCompiler(run.ansi, budget, workMeter, host.warnings()),
+        run.compiler(budget, workMeter),
         budget,
         work.probes());
-  }
-
-  private WorkMeter meter(BooleanSupplier stopped) {
-    return new WorkMeter(
-        () -> {
-          host.checkCancelled();
-          return stopped.getAsBoolean();
-        });
-  }
-
-  /** Returns a budget that only the host limits. */
-  private MemoryBudget bufferBudget() {
-    return new MemoryBudget(
-        UNLIMITED_BYTES, UNLIMITED_BYTES, hostAccount(), /* canEmitPartialResults= */ false);
-  }
-
-  /**
-   * Returns a budget under which an aggregation or a top-N emits partial results when it grows
-   * large.
-   */
-  private MemoryBudget workerBudget() {
-    return new MemoryBudget(
-        PARTIAL_BYTES_MAX, UNLIMITED_BYTES, hostAccount(), /* canEmitPartialResults= */ true);
-  }
-
-  private MemoryAccount hostAccount() {
-    return MemoryAccount.of(host::reserve, host::release);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.arrowraft.spark.planner.pipeline;
 
+import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.function.WarningLog;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,9 @@ public interface PipelineHost {
 
   /** Reports rows that a scan has returned, and may throw to end the run. Thread-safe. */
   default void onReceived(int rows) {}
+
+  /** Reports the work of a scan that has ended. */
+  default void onScanned(Supplier<ReadStatistics> statistics) {}
 
   /** Returns how many batches of one scan may be in transit, for which memory is reserved. */
   int batchesInFlight();

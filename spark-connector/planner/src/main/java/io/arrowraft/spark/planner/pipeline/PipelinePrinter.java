@@ -44,6 +44,11 @@ record PipelinePrinter(
     if (source instanceof Pipeline.Scan scan) {
       return List.of(actual.annotate(scan, "Coprocessor scan " + scan.scan().description()));
     }
+    if (source instanceof Pipeline.Concatenated union) {
+      return tree(
+          actual.annotate(union, "Vectorized union all"),
+          union.branches().stream().flatMap(branch -> lines(branch).stream()).toList());
+    }
     if (source instanceof Pipeline.HostRows host) {
       return hostPlans.apply(host.plan());
     }
@@ -63,7 +68,7 @@ record PipelinePrinter(
     return actual.annotate(step, line);
   }
 
-  private static List<String> tree(String heading, List<String> inputs) {
+  static List<String> tree(String heading, List<String> inputs) {
     return Stream.concat(Stream.of(heading), inputs.stream().map(line -> "  " + line)).toList();
   }
 }

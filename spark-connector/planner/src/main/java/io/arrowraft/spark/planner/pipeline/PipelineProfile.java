@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,13 +79,16 @@ public final class PipelineProfile {
     return profile == null ? reader : batch -> time(source, () -> reader.read(batch));
   }
 
-  /** Charges a sink to the current operator, on whichever thread it is called. */
-  <T> Consumer<T> timed(Consumer<T> sink) {
+  /**
+   * Returns a wrapper that charges a sink to the current operator, on whichever thread it is
+   * called.
+   */
+  <T> UnaryOperator<Consumer<T>> sinkTimer() {
     if (profile == null) {
-      return sink;
+      return UnaryOperator.identity();
     }
     Actuals owner = profile.current();
-    return value -> profile.run(owner, () -> sink.accept(value));
+    return sink -> value -> profile.run(owner, () -> sink.accept(value));
   }
 
   /**

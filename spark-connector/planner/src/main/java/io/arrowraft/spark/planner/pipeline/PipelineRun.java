@@ -1,5 +1,9 @@
 package io.arrowraft.spark.planner.pipeline;
 
+import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
+import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
+import io.arrowraft.coprocessor.engine.memory.MemoryAccount;
+import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
 import io.arrowraft.coprocessor.engine.vector.BufferedRows;
 import io.arrowraft.coprocessor.engine.vector.BytesVector;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
@@ -17,11 +21,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
  * The state that all pipelines of one query share: the host, and the join keys for the scans that
- * have not started. Confined to the thread of the query.
+ * have not started. Confined to the thread of the query, except that any thread may create budgets
+ * and meters.
  */
 public final class PipelineRun {
   /** Up to this many rows, keys are deduplicated even if they seem too many to be useful. */
@@ -29,6 +35,11 @@ public final class PipelineRun {
 
   /** Up to this many rows, keys keep their values, so that a few can select key ranges. */
   private static final int LISTED_ROWS_MAX = 1 << 13;
+
+  /** A worker emits partial groups at this size, because larger tables miss the CPU caches. */
+  private static final long PARTIAL_BYTES_MAX = 4L << 20;
+
+  private static final long UNLIMITED_BYTES = Long.MAX_VALUE / 2;
 
   final PipelineHost host;
   final boolean ansi;
@@ -109,5 +120,40 @@ public final class PipelineRun {
     return column instanceof BytesVector text
         ? KeyHash.of(text.data, text.starts[row], text.lengths[row])
         : ((LongVector) column).values[row];
+  }
+
+  /**
+   * Returns a meter for one thread, which stops when the query is cancelled or {@code stopped} is
+   * true.
+   */
+  WorkMeter meter(BooleanSupplier stopped) {
+    return new WorkMeter(
+        () -> {
+          host.checkCancelled();
+          return stopped.getAsBoolean();
+        });
+  }
+
+  /** Returns a budget that only the host limits. */
+  MemoryBudget bufferBudget() {
+    return new MemoryBudget(
+        UNLIMITED_BYTES, UNLIMITED_BYTES, hostAccount(), /* canEmitPartialResults= */ false);
+  }
+
+  /**
+   * Returns a budget under which an aggregation or a top-N emits partial results when it grows
+   * large.
+   */
+  MemoryBudget workerBudget() {
+    return new MemoryBudget(
+        PARTIAL_BYTES_MAX, UNLIMITED_BYTES, hostAccount(), /* canEmitPartialResults= */ true);
+  }
+
+  private MemoryAccount hostAccount() {
+    return MemoryAccount.of(host::reserve, host::release);
+  }
+
+  ExpressionCompiler compiler(MemoryBudget budget, WorkMeter meter) {
+    return new ExpressionCompiler(ansi, budget, meter, host.warnings());
   }
 }

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.planner.pipeline;
 
+import io.arrowraft.coprocessor.read.ReadStatistics;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.PlanningSession;
 import io.arrowraft.spark.planner.scan.PipelineInput;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.types.DataTypeUtils;
@@ -61,6 +63,44 @@ public final class PipelineScan implements Batch, SupportsReportStatistics {
 
   public PipelineEstimate estimate() {
     return estimate;
+  }
+
+  List<Attribute> output() {
+    return output;
+  }
+
+  /** Returns this scan and, recursively, those below the host's operators in its pipeline. */
+  public Stream<PipelineScan> withNestedScans() {
+    Stream<PipelineScan> nested =
+        hostPlans()
+            .flatMap(plan -> Trees.list(plan.collectLeaves()).stream())
+            .flatMap(leaf -> of(leaf).stream());
+    return Stream.concat(Stream.of(this), nested.flatMap(PipelineScan::withNestedScans));
+  }
+
+  private Stream<LogicalPlan> hostPlans() {
+    return pipeline
+        .tree()
+        .flatMap(
+            part ->
+                part.source() instanceof Pipeline.HostRows host
+                    ? Stream.of(host.plan())
+                    : Stream.empty());
+  }
+
+  /**
+   * Returns whether a Spark driver has all host operators of the pipeline, and can hold its result.
+   */
+  public boolean canRunOnDriver() {
+    return DriverExecution.fits(pipeline.rows(), readSchema())
+        && hostPlans().allMatch(DriverOperators::canRun);
+  }
+
+  /**
+   * Returns the work of the scans if the driver has computed the result. Tasks report their own.
+   */
+  public ReadStatistics readByDriver() {
+    return execution().read();
   }
 
   /** Returns false if the driver would compute a result that is too large to hand to Spark. */
@@ -124,10 +164,12 @@ public final class PipelineScan implements Batch, SupportsReportStatistics {
 
   @Override
   public String description() {
-    return "tikv pushed join"
-        + estimate.describe(plan -> List.of(), PipelineProfile.OFF).stream()
-            .map(line -> "\n          " + line)
-            .collect(Collectors.joining());
+    return "tikv pipeline"
+        + lines().stream().map(line -> "\n          " + line).collect(Collectors.joining());
+  }
+
+  List<String> lines() {
+    return estimate.describe(DriverOperators::describe, PipelineProfile.OFF);
   }
 
   @Override

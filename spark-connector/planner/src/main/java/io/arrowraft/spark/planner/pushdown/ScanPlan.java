@@ -85,23 +85,21 @@ public final class ScanPlan {
       List<Expression> conditions) {
     List<Expression> needed = new ArrayList<>(conditions);
     needed.addAll(aggregates.groupBy());
-    aggregates.aggregates().forEach(call -> argumentOf(call).ifPresent(needed::add));
+    aggregates.aggregates().forEach(call -> needed.addAll(narrowed(call).inputs()));
     ScanPlan scan = new ScanPlan(schema, needed);
     List<AggregateCall> calls =
         aggregates.aggregates().stream()
-            .map(
-                call ->
-                    new AggregateCall(
-                        call.function(), argumentOf(call).map(scan::renumber), call.type()))
+            .map(call -> narrowed(call).mapInputs(scan::renumber))
             .toList();
     List<Expression> groupBy = aggregates.groupBy().stream().map(scan::renumber).toList();
     return scan.filtered(conditions).then(new PlanStep.PartialAggregation(groupBy, calls, having));
   }
 
-  private static Optional<Expression> argumentOf(AggregateCall call) {
+  /** A count of nested values reads only whether they are NULL. */
+  private static AggregateCall narrowed(AggregateCall call) {
     return call.function() == AggregateFunction.COUNT
-        ? call.argument().map(NestedColumns::presence)
-        : call.argument();
+        ? call.mapInputs(NestedColumns::presence)
+        : call;
   }
 
   private static int positionOf(Expression reference) {

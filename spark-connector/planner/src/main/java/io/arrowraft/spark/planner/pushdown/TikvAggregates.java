@@ -43,19 +43,16 @@ public record TikvAggregates(
   /**
    * Translates an aggregation from Spark's pushdown API.
    *
-   * @param floatingSumAllowed whether the user accepts floating-point sums whose rounding depends
-   *     on row order
    * @throws NotPushableException if Spark must aggregate
    */
-  public static TikvAggregates of(
-      Aggregation aggregation, TikvExpressions expressions, boolean floatingSumAllowed) {
+  public static TikvAggregates of(Aggregation aggregation, TikvExpressions expressions) {
     List<Expression> groupBy =
         Arrays.stream(aggregation.groupByExpressions())
             .map(key -> groupKey(expressions.translate(key)))
             .toList();
     List<AggregateCall> calls =
         Arrays.stream(aggregation.aggregateExpressions())
-            .map(function -> call(function, expressions, floatingSumAllowed))
+            .map(function -> call(function, expressions))
             .toList();
     NotPushableException.unless(
         calls.stream().noneMatch(call -> mayBeAnAverageThatOverflows(call, calls)),
@@ -110,23 +107,19 @@ public record TikvAggregates(
   }
 
   /**
-   * Checks a grouping key. Floating-point and nested keys are rejected, because equal values, such
-   * as 0.0 and -0.0, would have to be normalized.
+   * Checks a grouping key. Nested keys are rejected, because equal values can have different stored
+   * forms. Like Spark, the stores return -0.0 as 0.0.
    */
   public static Expression groupKey(Expression key) {
     NotPushableException.unless(
-        key.type().isScalar() && !key.type().isFloating(),
-        "stores do not group by " + key.type().sql());
+        key.type().isScalar(), "stores do not group by " + key.type().sql());
     return key;
   }
 
   /** Checks that the stores may sum an expression. */
-  public static Expression summand(Expression value, boolean floatingSumAllowed) {
+  public static Expression summand(Expression value) {
     NotPushableException.unless(
         value.type().isNumeric(), "stores do not sum " + value.type().sql());
-    NotPushableException.unless(
-        floatingSumAllowed || !value.type().isFloating(),
-        "its rounding depends on row order (set pushdown.floating-sum to allow this)");
     return value;
   }
 
@@ -138,8 +131,7 @@ public record TikvAggregates(
     return value;
   }
 
-  private static AggregateCall call(
-      AggregateFunc function, TikvExpressions expressions, boolean floatingSumAllowed) {
+  private static AggregateCall call(AggregateFunc function, TikvExpressions expressions) {
     if (function instanceof CountStar) {
       return AggregateCall.countAll();
     }
@@ -147,7 +139,10 @@ public record TikvAggregates(
       return AggregateCall.count(expressions.translate(count.column()));
     }
     if (function instanceof Sum sum && !sum.isDistinct()) {
-      return AggregateCall.sum(summand(expressions.translate(sum.column()), floatingSumAllowed));
+      Expression value = summand(expressions.translate(sum.column()));
+      NotPushableException.unless(
+          !value.type().equals(DataType.FLOAT), "Spark would round each partial sum to a FLOAT");
+      return AggregateCall.sum(value);
     }
     if (function instanceof Min min) {
       return AggregateCall.min(ordered(expressions.translate(min.column())));

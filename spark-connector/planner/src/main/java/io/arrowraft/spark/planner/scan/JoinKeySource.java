@@ -47,7 +47,7 @@ public final class JoinKeySource {
                 .withExtracted(List.of());
     this.index =
         IntStream.range(0, keys.readSchema().size())
-            .mapToObj(keys::positionOf)
+            .mapToObj(keys::joinKeyPositionOf)
             .toList()
             .indexOf(Optional.of(position));
     this.batch =

@@ -28,7 +28,7 @@ public final class JoinSide {
    * column can neither supply join keys nor be filtered by them.
    */
   public Optional<Integer> keyPosition(int index) {
-    return spec.positionOf(index)
+    return spec.joinKeyPositionOf(index)
         .filter(
             position ->
                 isAllowed() && KeySet.supportsType(spec.schema().columns().get(position).type()));

@@ -57,9 +57,13 @@ public final class PipelineInput {
         && !spec.hasFixedTasks();
   }
 
+  public int regions() {
+    return batch.plan().regions();
+  }
+
   /** Returns whether the scan is small enough for one process to read all its regions. */
   public boolean suitsDriver() {
-    return batch.plan().regions() <= DriverRead.REGIONS_MAX;
+    return regions() <= DriverRead.REGIONS_MAX;
   }
 
   /** Returns the estimated number of rows in the whole table. */

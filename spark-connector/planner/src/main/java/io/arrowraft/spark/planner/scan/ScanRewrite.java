@@ -117,7 +117,7 @@ public final class ScanRewrite {
   public void requireInfallibleAggregation() {
     TikvAggregates all = spec.aggregates().orElseThrow();
     all.groupBy().forEach(calls()::requireInfallible);
-    all.aggregates().forEach(call -> call.argument().ifPresent(calls()::requireInfallible));
+    all.aggregates().forEach(call -> call.inputs().forEach(calls()::requireInfallible));
   }
 
   /**

@@ -24,6 +24,7 @@ import io.arrowraft.spark.planner.pushdown.TikvOrder;
 import io.arrowraft.spark.planner.pushdown.TikvSample;
 import io.arrowraft.spark.planner.pushdown.UnwrappedConditions;
 import io.arrowraft.spark.planner.pushdown.VariantColumns;
+import io.arrowraft.spark.planner.types.MappedColumn;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.spark.planner.types.TableMapping;
 import io.arrowraft.table.Column;
@@ -177,6 +178,28 @@ record ScanSpec(
   }
 
   /**
+   * Like {@link #positionOf}, but also for a mapped column whose stored values can be compared with
+   * Spark's join keys.
+   */
+  Optional<Integer> joinKeyPositionOf(int index) {
+    return positionOf(index)
+        .or(
+            () ->
+                outputs.stream()
+                    .skip(index)
+                    .findFirst()
+                    .filter(position -> aggregates.isEmpty() && keepsRepresentation(position)));
+  }
+
+  private boolean keepsRepresentation(int position) {
+    return position < schema.columns().size()
+        && mapping()
+            .mapped(schema.columns().get(position))
+            .filter(MappedColumn::keepsRepresentation)
+            .isPresent();
+  }
+
+  /**
    * Returns whether the stores accept this scan's plan even if it outputs all columns. The check
    * assumes all columns because Spark prunes columns last, when earlier pushdown can no longer be
    * undone.
@@ -259,7 +282,6 @@ record ScanSpec(
         .withSessionTimeZone(session.timeZone())
         .withOnlyIfCheap(onlyIfCheap)
         .withAnsi(session.ansi())
-        .withFloatingSumAllowed(options.floatingSum())
         .withRowsOnly(!options.columnar());
   }
 

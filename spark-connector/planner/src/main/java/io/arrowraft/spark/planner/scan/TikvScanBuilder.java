@@ -156,8 +156,7 @@ public final class TikvScanBuilder
     return options.pushAggregates()
         && acceptsAggregations
         && spec.filters().residual().isEmpty()
-        && NotPushableException.attempt(
-                () -> TikvAggregates.of(aggregation, expressions, options.floatingSum()))
+        && NotPushableException.attempt(() -> TikvAggregates.of(aggregation, expressions))
             .filter(aggregates -> tryPush(spec.withAggregates(Optional.of(aggregates))))
             .isPresent();
   }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,16 @@ public record MappedColumn(
   /** Returns whether Spark may see other values than the stored ones. */
   public boolean changesValues() {
     return conversion != null || hidesZeroDates;
+  }
+
+  /**
+   * Returns whether each value that is not NULL in Spark has the stored number of days or
+   * microseconds.
+   */
+  public boolean keepsRepresentation() {
+    return conversion == null
+        || (conversion == TypeConversion.SESSION_TIMESTAMP
+            && zone.normalized().equals(ZoneOffset.UTC));
   }
 
   /** Returns whether two stored values may be equal in Spark. */

@@ -27,6 +27,7 @@ import org.apache.spark.sql.catalyst.optimizer.PruneFilters$;
 import org.apache.spark.sql.catalyst.optimizer.PushDownPredicates$;
 import org.apache.spark.sql.catalyst.optimizer.PushExtraPredicateThroughJoin$;
 import org.apache.spark.sql.catalyst.optimizer.RemoveNoopOperators$;
+import org.apache.spark.sql.catalyst.optimizer.RewriteDistinctAggregates;
 import org.apache.spark.sql.catalyst.optimizer.UnwrapCastInBinaryComparison$;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
@@ -100,7 +101,8 @@ record PushedPlan(LogicalPlan plan) {
                     node instanceof SubqueryExpression subquery
                         ? subquery.withNewPlan(withScans(subquery.plan()))
                         : node));
-    LogicalPlan simplified = repeat(WITH_VALUES, inner);
+    // The cached plan of a simple query lacks this rewrite, which the local route does not need.
+    LogicalPlan simplified = RewriteDistinctAggregates.apply(repeat(WITH_VALUES, inner));
     if (simplified.containsPattern(TreePattern.JOIN())) {
       simplified = repeat(INTO_JOINS, simplified);
     }

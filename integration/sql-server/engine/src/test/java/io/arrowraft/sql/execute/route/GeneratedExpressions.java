@@ -58,6 +58,8 @@ record GeneratedExpressions(Random random, List<Value> columns) {
           "LONG count(<T>)",
           "LONG count(DISTINCT <T>)",
           "LONG count(*) FILTER (WHERE <BOOLEAN>)",
+          "LONG count(DISTINCT <T>, <INT>)",
+          "LONG count(DISTINCT <T>) + count(DISTINCT <INT>)",
           "T min(<T>)",
           "T max(<T>)",
           "INT sum(<INT>)",

@@ -57,8 +57,8 @@ public final class PlanBinder {
     all.put(
         ConnectorOption.AUTO_STATISTICS.key(),
         engine.settings().get(SqlSettings.AUTO_STATISTICS).toString());
-    // The order of additions differs between the routes anyway.
-    all.put(ConnectorOption.FLOATING_SUM.key(), "true");
+    // The coprocessor route does the same work, and within the statement's memory limit.
+    all.put(ConnectorOption.DRIVER_REGIONS_MAX.key(), "0");
     // A plan never runs twice, so its snapshot needs no protection after its end.
     all.put(ConnectorOption.HOLD_SECONDS_IDLE.key(), "0");
     this.tables = tables;
