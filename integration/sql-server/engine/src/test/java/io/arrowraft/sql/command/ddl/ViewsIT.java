@@ -1,5 +1,7 @@
 package io.arrowraft.sql.command.ddl;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,6 +157,23 @@ class ViewsIT {
         .containsExactly(sql.namespace() + ".t|analyze|status|OK");
     assertThat(sql.rows("CALL system.statistics('t')")).isNotEmpty();
   }
+
+  @ParameterizedTest
+@CsvSource(delimiter = '|', textBlock =
+          """
+          MONTH(d)                         | 2
+          DATEDIFF(d + INTERVAL 1 YEAR, d) | 365
+          d + INTERVAL 1 WEEK              | 2024-03-07
+          d - INTERVAL WEEKDAY(d) DAY      | 2024-02-26
+          """)
+void sparkReadsViewsWithDateArithmetic(String expression, String expected) {
+SparkSession spark = application();
+spark.sql("CREATE TABLE leap (d DATE)");
+sql.run("INSERT INTO leap VALUES ('2024-02-29')", "CREATE VIEW v AS SELECT " + expression + " AS result FROM leap");
+
+assertThat(sql.rows("SELECT * FROM v")).containsExactly(expected);
+assertThat(spark.sql("SELECT * FROM v").first().mkString()).isEqualTo(expected);
+}
 
   private SparkSession application() {
     // This starts the server's Spark application.
