@@ -188,6 +188,7 @@ class PushDownRuleTest extends RuleTestBase {
       strings = {
         "window, count(*), sum(price) FROM timed GROUP BY window(at, '1 day')",
         "window.start, flag, count(DISTINCT pieces) FROM timed GROUP BY window(at, '7 hours'), flag",
+        "window.end, count(*), avg(price), count(DISTINCT pieces) FROM timed GROUP BY window(at, '3 hours', '1 hour')",
         "date_trunc('week', at), count(*) FROM timed WHERE at + INTERVAL 1 MONTH > '1970-02-02' GROUP BY 1",
         "date_format(at, 'yyyy-MM-dd HH:00'), max(price) FROM timed GROUP BY 1",
         "timestamp(from_unixtime(unix_timestamp(at) - unix_timestamp(at) % 86400)), count(*) FROM timed GROUP BY 1"

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.CreateNamedStruct;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
@@ -36,7 +37,9 @@ import org.apache.spark.sql.types.IntegralType;
  * NULL  NULL  3   x                      NULL  b     2   NULL
  * </pre>
  *
- * <p>The id is a grouping key, so no group has rows of two sets.
+ * <p>The id is a grouping key, so no group has rows of two sets. A sliding {@code window} also
+ * copies each row, once for each window that contains it. It has no id, and its sets share their
+ * groups.
  *
  * @param input the rows before they are copied
  * @param sets for each set, the values of the columns that the aggregation reads, as expressions
@@ -49,7 +52,10 @@ public record GroupingSets(LogicalPlan input, List<Map<ExprId, Expression>> sets
   /** Returns the grouping sets of an aggregation, or empty if its input has another form. */
   public static Optional<GroupingSets> of(Aggregate aggregate) {
     return ofRows(aggregate.child())
-        .filter(found -> aggregate.deterministic() && found.haveDisjointGroups(aggregate));
+        .filter(
+            found ->
+                aggregate.deterministic()
+                    && (found.haveDisjointGroups(aggregate) || found.areSlidingWindows(aggregate)));
   }
 
   /** Returns the rows that an aggregation reads, before any copies are made of them. */
@@ -96,7 +102,18 @@ public record GroupingSets(LogicalPlan input, List<Map<ExprId, Expression>> sets
     return new GroupingSets(input, combined);
   }
 
-  private boolean haveDisjointGroups(Aggregate aggregate) {
+  /** Returns whether a key is a struct in each set, and all sets aggregate the same values. */
+  private boolean areSlidingWindows(Aggregate aggregate) {
+    return aggregate
+            .groupingExpressions()
+            .exists(key -> valuesOf(key).stream().allMatch(CreateNamedStruct.class::isInstance))
+        && rowsOf(Trees.expressions(aggregate, AggregateExpression.class)).stream()
+                .distinct()
+                .count()
+            == 1;
+  }
+
+  boolean haveDisjointGroups(Aggregate aggregate) {
     List<Expression> ids =
         Trees.list(aggregate.groupingExpressions()).stream()
             .filter(

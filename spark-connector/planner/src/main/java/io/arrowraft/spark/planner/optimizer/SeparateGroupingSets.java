@@ -26,7 +26,9 @@ final class SeparateGroupingSets {
   static boolean isWorthwhile(Aggregate aggregate, GroupingSets sets) {
     List<List<Expression>> keys = sets.keysOf(aggregate);
     List<Expression> allKeys = keys.stream().flatMap(List::stream).toList();
-    return keys.size() <= SCANS_MAX && keys.stream().noneMatch(set -> set.containsAll(allKeys));
+    return keys.size() <= SCANS_MAX
+        && sets.haveDisjointGroups(aggregate)
+        && keys.stream().noneMatch(set -> set.containsAll(allKeys));
   }
 
   /**

@@ -48,8 +48,11 @@ public final class SparkDateForms {
           ifZero(value, literal(0), spark(function.prettyName(), value));
       case "mysql.at_zone" -> ifZero(value, zero(type), cast(value, type));
       case "mysql.date_text" -> ifZero(value, literal(ZeroDates.TEXT), cast(value, type));
-      case "mysql.date_add" -> OperandTypes.isDate(value) ? spark("date_add", nonZero(value), cast(arguments.get(1), OperandTypes.INT)) : new Add(nonZero(value), arguments.get(1));
-case "mysql.add_months" -> new Add(nonZero(value), arguments.get(1));
+      case "mysql.date_add" ->
+          OperandTypes.isDate(value)
+              ? spark("date_add", nonZero(value), cast(arguments.get(1), OperandTypes.INT))
+              : new Add(nonZero(value), arguments.get(1));
+      case "mysql.add_months" -> new Add(nonZero(value), arguments.get(1));
       case "mysql.negate_interval", "mysql.negate_months" -> new UnaryMinus(value);
       case "mysql.seconds_interval" -> cast(value, type);
       case "mysql.day_time_interval", "mysql.year_month_interval" -> {

@@ -1,7 +1,5 @@
 package io.arrowraft.sql.command.ddl;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,8 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ViewsIT {
   private final TestSession sql = SqlFixture.session();
@@ -159,21 +159,25 @@ class ViewsIT {
   }
 
   @ParameterizedTest
-@CsvSource(delimiter = '|', textBlock =
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
           """
           MONTH(d)                         | 2
           DATEDIFF(d + INTERVAL 1 YEAR, d) | 365
           d + INTERVAL 1 WEEK              | 2024-03-07
           d - INTERVAL WEEKDAY(d) DAY      | 2024-02-26
           """)
-void sparkReadsViewsWithDateArithmetic(String expression, String expected) {
-SparkSession spark = application();
-spark.sql("CREATE TABLE leap (d DATE)");
-sql.run("INSERT INTO leap VALUES ('2024-02-29')", "CREATE VIEW v AS SELECT " + expression + " AS result FROM leap");
+  void sparkReadsViewsWithDateArithmetic(String expression, String expected) {
+    SparkSession spark = application();
+    spark.sql("CREATE TABLE leap (d DATE)");
+    sql.run(
+        "INSERT INTO leap VALUES ('2024-02-29')",
+        "CREATE VIEW v AS SELECT " + expression + " AS result FROM leap");
 
-assertThat(sql.rows("SELECT * FROM v")).containsExactly(expected);
-assertThat(spark.sql("SELECT * FROM v").first().mkString()).isEqualTo(expected);
-}
+    assertThat(sql.rows("SELECT * FROM v")).containsExactly(expected);
+    assertThat(spark.sql("SELECT * FROM v").first().mkString()).isEqualTo(expected);
+  }
 
   private SparkSession application() {
     // This starts the server's Spark application.
