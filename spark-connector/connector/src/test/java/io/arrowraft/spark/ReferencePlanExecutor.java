@@ -62,6 +62,9 @@ final class ReferencePlanExecutor {
     if (step instanceof PlanStep.TopN topN) {
       return input.stream().sorted(order(topN)).limit(topN.count()).toList();
     }
+    if (step instanceof PlanStep.PartitionTopN) {
+      return input; // the step may return a superset
+    }
     return aggregated((PlanStep.PartialAggregation) step, input);
   }
 

@@ -56,7 +56,7 @@ class AllocationRulesTest {
           "HeapAllocator.longs HeapAllocator.ints HeapAllocator.bytes HeapAllocator.resize",
           "reserved in the budget before the allocation",
           "BatchEncoder.reserve CompressedStringBlocks.unpack InList.longs InList.decimals"
-              + " InList.doubles InList.byteStrings JsonStrings.setPrinted"
+              + " InList.doubles InList.byteStrings JsonStrings.setPrinted RadixSort.<init>"
               + " VectorArguments.copy VectorResult.set LiteralVectors.storedForm",
           "a constant of the plan, or an index of its columns",
           "LiteralVectors.bytesOf Expressions.columnsOf BuildRowsCodec.decode",
@@ -71,7 +71,7 @@ class AllocationRulesTest {
           "a number for each row of one chunk",
           "PackedKeys$Builder.build",
           "not called by a store",
-          "EncodedBatch.toByteArray" + " BatchReader.of RowOrder.of");
+          "EncodedBatch.toByteArray BatchReader.of WindowReader.read");
 
   @Test
   void onlyAllowlistedMethodsAllocateOutsideMemoryBudget() throws Exception {

@@ -16,6 +16,7 @@ import io.arrowraft.coprocessor.engine.operator.ProjectOperator;
 import io.arrowraft.coprocessor.engine.operator.TopNOperator;
 import io.arrowraft.coprocessor.engine.output.OutputOperator;
 import io.arrowraft.coprocessor.engine.scan.ScanOperator;
+import io.arrowraft.coprocessor.engine.window.PartitionTopNOperator;
 import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
@@ -58,7 +59,7 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
   }
 
   private static boolean buffersRows(PlanStep step) {
-    return step instanceof PlanStep.PartialAggregation || step instanceof PlanStep.TopN;
+    return step instanceof PlanStep.PartialAggregation || step instanceof PlanStep.TopRows;
   }
 
   static Pipeline of(
@@ -174,6 +175,10 @@ record Pipeline(ScanOperator scan, List<PhysicalOperator> operators, OutputOpera
     }
     if (step instanceof PlanStep.TopN topN) {
       return new TopNOperator(topN, input, compiler, budget, RowFootprint.of(input, later), next);
+    }
+    if (step instanceof PlanStep.PartitionTopN topN) {
+      return new PartitionTopNOperator(
+          topN, input, compiler, budget, RowFootprint.of(input, later), next);
     }
     return new LimitOperator(((PlanStep.Limit) step).count(), next);
   }

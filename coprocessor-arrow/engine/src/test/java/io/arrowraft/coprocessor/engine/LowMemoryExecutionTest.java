@@ -9,6 +9,7 @@ import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.coprocessor.plan.RankFunction;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableName;
@@ -189,6 +190,20 @@ class LowMemoryExecutionTest {
     assertThat(run(plan, memory, 1 << 30)).hasSize(200_000);
     assertThat(memory.rejections()).isPositive();
     assertThat(memory.peakBytes()).isBetween(1L << 20, 4L << 20);
+  }
+
+  @Test
+  void rankLimitStaysWithinAvailableMemoryIfAllRowsAreTied() {
+    for (long id = 0; id < 100_000; id++) {
+      table.add(id, "the code of order number " + id % 5, null, 1L);
+    }
+    PlanStep step =
+        new PlanStep.PartitionTopN(
+            RankFunction.RANK, List.of(CODE), List.of(SortKey.ascending(AMOUNT)), 1);
+    LimitedMemoryAccount memory = new LimitedMemoryAccount(2 << 20);
+
+    assertThat(run(table.scan().then(step), memory, 1 << 30)).hasSize(100_000);
+    assertThat(memory.peakBytes()).isLessThan(4L << 20);
   }
 
   @Test

@@ -140,26 +140,8 @@ class OperatorsAgainstOracleTest {
         table.scan().then(new PlanStep.TopN(keys, count)),
         true,
         100,
-        () -> rows.stream().sorted((a, b) -> compare(keys, a, b)).limit(count).toList());
+        () -> rows.stream().sorted(WindowOracle.comparator(keys)).limit(count).toList());
     clear();
-  }
-
-  private static int compare(List<SortKey> keys, List<Object> a, List<Object> b) {
-    for (SortKey key : keys) {
-      int column = ((Expression.ColumnReference) key.expression()).index();
-      Object x = a.get(column);
-      Object y = b.get(column);
-      int sign;
-      if (x == null || y == null) {
-        sign = x == y ? 0 : (x == null) == key.nullsFirst() ? -1 : 1;
-      } else {
-        sign = Oracle.compare(x, y) * (key.descending() ? -1 : 1);
-      }
-      if (sign != 0) {
-        return sign;
-      }
-    }
-    return 0;
   }
 
   @Property(tries = 200)

@@ -99,14 +99,9 @@ public final class PlanCodec {
                       .addAllKeyPrefix(filter.keyPrefix())
                       .setCondition(ExpressionCodec.encode(filter.condition())));
     } else if (step instanceof PlanStep.TopN topN) {
-      var target = encoded.getTopNBuilder().setCount(topN.count());
-      for (SortKey key : topN.keys()) {
-        target
-            .addKeysBuilder()
-            .setExpression(ExpressionCodec.encode(key.expression()))
-            .setDescending(key.descending())
-            .setNullsFirst(key.nullsFirst());
-      }
+      encoded.setTopN(TopNCodec.encode(topN));
+    } else if (step instanceof PlanStep.PartitionTopN topN) {
+      encoded.setPartitionTopN(TopNCodec.encode(topN));
     } else if (step instanceof PlanStep.HashJoin join) {
       encoded.setHashJoin(JoinCodec.encode(join));
     } else if (step instanceof PlanStep.Limit limit) {
@@ -258,10 +253,8 @@ public final class PlanCodec {
                   .map(PlanCodec::decodeAggregate)
                   .toList(),
               decodeGroupFilter(node.getPartialAggregation()));
-      case TOP_N ->
-          new PlanStep.TopN(
-              node.getTopN().getKeysList().stream().map(PlanCodec::decodeKey).toList(),
-              node.getTopN().getCount());
+      case TOP_N -> TopNCodec.decode(node.getTopN());
+      case PARTITION_TOP_N -> TopNCodec.decode(node.getPartitionTopN());
       case HASH_JOIN -> JoinCodec.decode(node.getHashJoin());
       case LIMIT -> new PlanStep.Limit(node.getLimit().getCount());
       case STEP_NOT_SET ->
@@ -278,11 +271,6 @@ public final class PlanCodec {
             new GroupFilter(
                 filter.getKeyPrefixList(), ExpressionCodec.decode(filter.getCondition())))
         : Optional.empty();
-  }
-
-  private static SortKey decodeKey(io.arrowraft.coprocessor.plan.proto.SortKey key) {
-    return new SortKey(
-        ExpressionCodec.decode(key.getExpression()), key.getDescending(), key.getNullsFirst());
   }
 
   private static ScanColumn decodeColumn(io.arrowraft.coprocessor.plan.proto.ScanColumn column) {

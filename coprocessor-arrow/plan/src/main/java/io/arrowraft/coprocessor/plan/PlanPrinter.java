@@ -1,14 +1,18 @@
 package io.arrowraft.coprocessor.plan;
 
+import io.arrowraft.function.LibraryFunction;
+import io.arrowraft.function.text.CollationFunctions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.collation.Collation;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -97,6 +101,9 @@ public final class PlanPrinter {
           + " by "
           + topN.keys().stream().map(key -> print(key, names)).collect(Collectors.joining(", "));
     }
+    if (step instanceof PlanStep.PartitionTopN topN) {
+      return "PartitionTopN " + print(topN, names);
+    }
     return "Limit " + ((PlanStep.Limit) step).count();
   }
 
@@ -135,6 +142,31 @@ public final class PlanPrinter {
             .collect(Collectors.joining(", ", symbol + "(", ")"));
   }
 
+  /**
+   * Formats the condition that a step applies to the ranks of rows.
+   *
+   * @param names the names of the input columns
+   */
+  public static String print(PlanStep.PartitionTopN topN, List<String> names) {
+    return print(topN, new Scope(names, true));
+  }
+
+  private static String print(PlanStep.PartitionTopN topN, Scope names) {
+    String partition =
+        topN.partitionBy().isEmpty()
+            ? ""
+            : "PARTITION BY " + join(topN.partitionBy(), names, ", ") + " ";
+    String order =
+        topN.orderBy().stream().map(key -> print(key, names)).collect(Collectors.joining(", "));
+    return topN.function()
+        + "() OVER ("
+        + partition
+        + "ORDER BY "
+        + order
+        + ") <= "
+        + topN.rankMax();
+  }
+
   private static String print(SortKey key, Scope names) {
     return print(key.expression(), names)
         + (key.descending() ? " DESC" : " ASC")
@@ -152,7 +184,49 @@ public final class PlanPrinter {
    * @param names the names of the input columns; a column without a name is shown by its index
    */
   public static String print(Expression expression, List<String> names) {
-    return print(expression, new Scope(names, true));
+    return print(withReadableSortKeys(expression), new Scope(names, true));
+  }
+
+  /**
+   * Shows the constant of {@code city COLLATE c = 'oslo'} as a string, although the plan has its
+   * sort key.
+   */
+  private static Expression withReadableSortKeys(Expression expression) {
+    if (!(expression instanceof Expression.Call call)) {
+      return expression;
+    }
+    Optional<Collation> collation =
+        call.function().isComparison() || call.function() == ScalarFunction.IN
+            ? call.arguments().stream()
+                .flatMap(operand -> collationOf(operand).stream())
+                .findFirst()
+            : Optional.empty();
+    List<Expression> arguments =
+        call.arguments().stream()
+            .map(
+                operand ->
+                    collation
+                        .flatMap(used -> decoded(operand, used))
+                        .orElseGet(() -> withReadableSortKeys(operand)))
+            .toList();
+    return new Expression.Call(call.function(), arguments, call.type());
+  }
+
+  private static Optional<Collation> collationOf(Expression operand) {
+    return operand instanceof Expression.Call call
+            && call.calls(CollationFunctions.SORT_KEY)
+            && call.arguments().get(1) instanceof Expression.Literal name
+        ? name.value().flatMap(value -> Collation.named((String) value))
+        : Optional.empty();
+  }
+
+  private static Optional<Expression> decoded(Expression operand, Collation collation) {
+    return operand instanceof Expression.Literal literal
+            && literal.value().orElse(null) instanceof Bytes key
+        ? collation
+            .asciiWithSortKey(key.toByteArray())
+            .map(text -> Expression.Literal.of(DataType.STRING, text))
+        : Optional.empty();
   }
 
   private static String print(Expression expression, Scope names) {
@@ -195,12 +269,24 @@ public final class PlanPrinter {
       case INFIX -> "(" + join(arguments, names, " " + symbol + " ") + ")";
       case PREFIX -> symbol + print(arguments.get(0), names);
       case SUFFIX -> print(arguments.get(0), names) + " " + symbol;
-      case CALL -> symbol + "(" + join(arguments, names, ", ") + ")";
+      case CALL -> functionCall(call, names);
       case CAST -> "CAST(" + print(arguments.get(0), names) + " AS " + call.type().sql() + ")";
       case IN -> in(arguments, names);
       case KEY_SET -> print(arguments.get(0), names) + " IN (" + KeySet.of(call) + ")";
       case CASE -> caseWhen(arguments, names);
     };
+  }
+
+  /** The validator also prints invalid calls, which match no function of the library. */
+  private static String functionCall(Expression.Call call, Scope names) {
+    List<String> arguments = call.arguments().stream().map(each -> print(each, names)).toList();
+    Optional<LibraryFunction> function =
+        call.function() instanceof LibraryCallee callee
+            ? callee.resolve(call.arguments(), call.type())
+            : Optional.empty();
+    return function
+        .map(found -> found.toSql(arguments))
+        .orElseGet(() -> call.function().symbol() + "(" + String.join(", ", arguments) + ")");
   }
 
   private static String in(List<Expression> arguments, Scope names) {

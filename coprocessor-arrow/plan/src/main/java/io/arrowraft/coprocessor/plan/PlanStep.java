@@ -106,13 +106,44 @@ public sealed interface PlanStep {
     }
   }
 
+  /** A step that buffers whole rows, and outputs those that sort first. */
+  sealed interface TopRows extends PlanStep {
+    /** Returns all expressions that the step evaluates for a row. */
+    List<Expression> keyExpressions();
+  }
+
   /**
    * Outputs the first {@code count} rows in sort key order, breaking ties arbitrarily. If the store
    * is low on memory, it outputs a superset of these rows.
    */
-  record TopN(List<SortKey> keys, int count) implements PlanStep {
+  record TopN(List<SortKey> keys, int count) implements TopRows {
     public TopN {
       keys = List.copyOf(keys);
+    }
+
+    @Override
+    public List<Expression> keyExpressions() {
+      return keys.stream().map(SortKey::expression).toList();
+    }
+  }
+
+  /**
+   * Outputs, in any order, the rows for which {@code function() OVER (PARTITION BY partitionBy
+   * ORDER BY orderBy) <= rankMax}. If the store is low on memory, it outputs a superset of these
+   * rows.
+   */
+  record PartitionTopN(
+      RankFunction function, List<Expression> partitionBy, List<SortKey> orderBy, int rankMax)
+      implements TopRows {
+    public PartitionTopN {
+      partitionBy = List.copyOf(partitionBy);
+      orderBy = List.copyOf(orderBy);
+    }
+
+    @Override
+    public List<Expression> keyExpressions() {
+      return Stream.concat(partitionBy.stream(), orderBy.stream().map(SortKey::expression))
+          .toList();
     }
   }
 

@@ -125,6 +125,8 @@ public final class PlanValidator {
       checkJoin(join, input);
     } else if (step instanceof PlanStep.TopN topN) {
       checkTopN(topN, input);
+    } else if (step instanceof PlanStep.PartitionTopN topN) {
+      checkPartitionTopN(topN, input);
     } else if (step instanceof PlanStep.Limit limit && limit.count() < 0) {
       throw new PlanException(Code.INVALID, "A limit must not be negative: " + limit.count());
     }
@@ -262,6 +264,14 @@ public final class PlanValidator {
           "The row count of a top-N step must be 0 to " + TOP_N_ROWS_MAX + ", not " + topN.count());
     }
     topN.keys().forEach(key -> checkKey(key.expression(), input));
+  }
+
+  private void checkPartitionTopN(PlanStep.PartitionTopN topN, List<DataType> input) {
+    require(
+        topN.rankMax() > 0,
+        "The rank limit of a partition must be positive, not " + topN.rankMax());
+    checkColumnCount(topN.keyExpressions().stream().map(Expression::type).toList());
+    topN.keyExpressions().forEach(key -> checkKey(key, input));
   }
 
   /** Rejects nested keys: equal nested values can have different stored forms. */

@@ -5,11 +5,16 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One overload of a function: a method with {@link Scalar}. Thread-safe. */
 public final class LibraryFunction {
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$(\\d)");
+
   private final Method method;
   private final Scalar declaration;
 
@@ -76,6 +81,28 @@ public final class LibraryFunction {
   /** Returns whether NULL in an argument makes the result NULL, without evaluating later ones. */
   public boolean propagatesNull(int argument) {
     return !implementation().acceptsNullAt(argument);
+  }
+
+  /** Formats a call, given the SQL of its arguments. See {@link Scalar#sql}. */
+  public String toSql(List<String> arguments) {
+    if (!declaration.sql().isEmpty()) {
+      return PLACEHOLDER
+          .matcher(declaration.sql())
+          .replaceAll(
+              found ->
+                  Matcher.quoteReplacement(shown(arguments, Integer.parseInt(found.group(1)))));
+    }
+    return IntStream.range(0, arguments.size())
+        .filter(i -> !hasParameter(i, SessionSetting.class))
+        .mapToObj(i -> shown(arguments, i))
+        .collect(Collectors.joining(", ", FunctionLibrary.sqlName(name()) + "(", ")"));
+  }
+
+  /** An enum is passed as a string but written as a keyword: {@code TIMESTAMPDIFF(DAY, a, b)}. */
+  private String shown(List<String> arguments, int index) {
+    return hasParameter(index, Enum.class)
+        ? arguments.get(index).replace("'", "")
+        : arguments.get(index);
   }
 
   /** See {@link RowFunction#prepare}. */

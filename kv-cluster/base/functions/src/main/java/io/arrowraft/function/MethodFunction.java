@@ -95,7 +95,7 @@ final class MethodFunction extends RowFunction {
 
   IntStream positionsOf(Class<?> type) {
     return IntStream.range(0, declared.parameters.size())
-        .filter(i -> parameterAt(i).type() == type);
+        .filter(i -> type.isAssignableFrom(parameterAt(i).type()));
   }
 
   @Override

@@ -43,10 +43,22 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Scalar {
   /**
+   * The {@link #sql} of a conversion or a check that the planner adds: only its operand is shown.
+   */
+  String IMPLICIT = "$0";
+
+  /**
    * Returns the name in plans and schemas: {@code mysql.x}, {@code spark.x}, or {@code x} if the
    * dialects agree.
    */
   String value();
+
+  /**
+   * Returns how {@code EXPLAIN} shows a call, such as {@code ($0 DIV $1)}, where {@code $0} is the
+   * first argument. The default is the name with all arguments that are not a {@link
+   * SessionSetting}.
+   */
+  String sql() default "";
 
   /**
    * Returns whether the function, or the factory of a prepared parameter, can throw an {@link

@@ -140,12 +140,12 @@ public final class RowFootprint {
           fixedBytes += sketchBytes(aggregate.argument().orElseThrow());
         }
       }
-    } else if (step == null || step instanceof PlanStep.TopN) {
+    } else if (step == null || step instanceof PlanStep.TopRows) {
       for (int i = 0; i < input.size(); i++) {
         add(Expression.column(i, input.get(i)), 1, copies);
       }
-      if (step instanceof PlanStep.TopN topN) {
-        topN.keys().forEach(key -> add(key.expression(), 1, copies));
+      if (step instanceof PlanStep.TopRows topN) {
+        topN.keyExpressions().forEach(key -> add(key, 1, copies));
       }
     } else {
       Map<Integer, Double> later = add(step.columns(input), steps.subList(1, steps.size()));

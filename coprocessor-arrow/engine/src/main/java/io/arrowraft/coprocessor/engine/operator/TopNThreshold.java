@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.condition.LongRange;
 import io.arrowraft.coprocessor.engine.condition.ScanCondition;
 import io.arrowraft.coprocessor.engine.condition.ZoneMapResult;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
+import io.arrowraft.coprocessor.engine.sort.RowComparator;
 import io.arrowraft.coprocessor.engine.source.ColumnStatistics;
 import io.arrowraft.coprocessor.engine.source.ColumnWindow;
 import io.arrowraft.coprocessor.engine.vector.LongVector;
@@ -66,7 +67,7 @@ final class TopNThreshold implements ScanCondition {
   }
 
   private boolean passes(Vector values, int row, Vector last) {
-    int sign = TopNOperator.compareKey(key, values, row, last, 0);
+    int sign = RowComparator.compare(key, values, row, last, 0);
     return sign < 0 || (sign == 0 && tiesPass);
   }
 

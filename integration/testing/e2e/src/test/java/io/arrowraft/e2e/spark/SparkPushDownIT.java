@@ -131,7 +131,7 @@ class SparkPushDownIT extends SparkClusterTestBase {
     set("spark.sql.ansi.enabled", "true");
 
     assertThat(wrapped.select("*").collectAsList()).containsExactlyInAnyOrderElementsOf(expected);
-    assertThat(described(hours, "edge.edges")).contains("group by [HOUR(AT_ZONE(moment");
+    assertThat(described(hours, "edge.edges")).contains("group by [HOUR(moment");
     assertThat(hours.collectAsList().stream().map(row -> row.get(0) + " " + row.get(1)))
         .containsExactlyInAnyOrderElementsOf(
             expected.stream().map(row -> row.get(0) + " " + row.get(1)).toList());

@@ -21,7 +21,7 @@ public final class ComparedNumbers {
   private ComparedNumbers() {}
 
   /** Returns the BIGINT that replaces a string in a comparison. */
-  @Scalar(value = "mysql.compared_integer", canWarn = true)
+  @Scalar(value = "mysql.compared_integer", sql = Scalar.IMPLICIT, canWarn = true)
   public static long comparedInteger(
       CallContext context, Text text, int direction, Severity severity) {
     return nearestLong(parse(context, text, severity), direction).longValue();
@@ -37,7 +37,7 @@ public final class ComparedNumbers {
   }
 
   /** Returns the DECIMAL that replaces a string in a comparison with a column of fewer digits. */
-  @Scalar(value = "mysql.compared_decimal", canWarn = true)
+  @Scalar(value = "mysql.compared_decimal", sql = Scalar.IMPLICIT, canWarn = true)
   public static BigDecimal comparedDecimal(
       CallContext context, Text text, int direction, Severity severity) {
     BigDecimal largest = MySqlDecimals.largest((DataType.Decimal) context.resultType());

@@ -15,7 +15,7 @@ public final class MySqlNumberCasts {
   private MySqlNumberCasts() {}
 
   /** Returns the 64 bits of the signed or unsigned integer that is nearest to a decimal. */
-  @Scalar(value = "mysql.to_integer", canWarn = true)
+  @Scalar(value = "mysql.to_integer", sql = Scalar.IMPLICIT, canWarn = true)
   public static long nearestBits(
       CallContext context, BigDecimal value, boolean unsigned, Severity severity) {
     BigDecimal number = value.setScale(0, RoundingMode.HALF_UP);
@@ -31,13 +31,13 @@ public final class MySqlNumberCasts {
   }
 
   /** Returns the BIGINT that is nearest to a DOUBLE. */
-  @Scalar("mysql.to_integer")
+  @Scalar(value = "mysql.to_integer", sql = Scalar.IMPLICIT)
   public static long nearestLong(double value) {
     return (long) Math.rint(value);
   }
 
   /** Converts a DOUBLE to a FLOAT, and fails if it is too large. */
-  @Scalar(value = "mysql.to_float", canFail = true)
+  @Scalar(value = "mysql.to_float", sql = Scalar.IMPLICIT, canFail = true)
   public static float toFloat(double value) {
     if (Double.isFinite(value) && Math.abs(value) > Float.MAX_VALUE) {
       throw NumberParsing.outOfRange(NumberText.ofDouble(value), "FLOAT");

@@ -20,7 +20,7 @@ public final class NumericCast extends RowFunction {
   private NumericCast() {}
 
   /** Converts a BOOLEAN or a floating-point number to a number, or a number to a BOOLEAN. */
-  @Scalar(value = "spark.cast", canFail = true)
+  @Scalar(value = "spark.cast", sql = Scalar.IMPLICIT, canFail = true)
   public static RowFunction cast() {
     return new NumericCast();
   }

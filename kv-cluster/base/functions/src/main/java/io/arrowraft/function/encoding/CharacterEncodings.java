@@ -28,7 +28,7 @@ public final class CharacterEncodings {
   }
 
   /** Converts bytes to a string, and fails if they are not valid UTF-8. */
-  @Scalar(value = "mysql.from_utf8", canFail = true)
+  @Scalar(value = "mysql.from_utf8", sql = Scalar.IMPLICIT, canFail = true)
   public static Text fromUtf8(byte[] bytes) {
     Text text = Text.wrap(bytes);
     if (!text.isValid()) {

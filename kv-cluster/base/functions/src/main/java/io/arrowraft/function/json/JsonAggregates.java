@@ -19,7 +19,7 @@ public final class JsonAggregates {
   private JsonAggregates() {}
 
   /** Encodes the array or object of one row of a JSON aggregate. */
-  @Scalar("mysql.json_aggregate_part")
+  @Scalar(value = "mysql.json_aggregate_part", sql = Scalar.IMPLICIT)
   public static byte[] part(Variant document) {
     byte[] metadata = document.metadata();
     byte[] value = document.value();

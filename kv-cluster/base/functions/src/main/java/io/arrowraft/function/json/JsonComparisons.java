@@ -69,7 +69,7 @@ public final class JsonComparisons {
   }
 
   /** Returns a string that is the same for exactly those JSON values that are equal. */
-  @Scalar("mysql.json_grouping_key")
+  @Scalar(value = "mysql.json_grouping_key", sql = Scalar.IMPLICIT)
   public static Text groupingKey(CallContext context, Variant value) {
     return Text.of(canonical(tree(context, value)));
   }
@@ -87,7 +87,7 @@ public final class JsonComparisons {
   }
 
   /** Returns bytes that compare as the JSON values do. */
-  @Scalar("mysql.json_sort_key")
+  @Scalar(value = "mysql.json_sort_key", sql = Scalar.IMPLICIT)
   public static byte[] sortKey(CallContext context, Variant value) {
     ByteArrayOutputStream key = new ByteArrayOutputStream();
     appendSortKey(tree(context, value), key);

@@ -25,7 +25,7 @@ public final class JsonConstructors {
   private JsonConstructors() {}
 
   /** Parses a JSON document. If a name occurs twice in an object, its last value counts. */
-  @Scalar(value = "mysql.json_parse", canFail = true)
+  @Scalar(value = "mysql.json_parse", sql = Scalar.IMPLICIT, canFail = true)
   public static Variant parse(CallContext context, Text text) {
     return tryParse(context, text)
         .orElseThrow(
@@ -55,31 +55,31 @@ public final class JsonConstructors {
   }
 
   /** Converts a BOOLEAN to a JSON value. */
-  @Scalar("mysql.to_json")
+  @Scalar(value = "mysql.to_json", sql = Scalar.IMPLICIT)
   public static Variant ofBoolean(boolean value) {
     return write(out -> out.bool(value));
   }
 
   /** Converts an integer to a JSON number. */
-  @Scalar("mysql.to_json")
+  @Scalar(value = "mysql.to_json", sql = Scalar.IMPLICIT)
   public static Variant ofInteger(long value) {
     return write(out -> out.integer(value));
   }
 
   /** Converts a DOUBLE to a JSON number. */
-  @Scalar("mysql.to_json")
+  @Scalar(value = "mysql.to_json", sql = Scalar.IMPLICIT)
   public static Variant ofDouble(double value) {
     return write(out -> out.floating(value));
   }
 
   /** Converts a decimal to a JSON number. */
-  @Scalar("mysql.to_json")
+  @Scalar(value = "mysql.to_json", sql = Scalar.IMPLICIT)
   public static Variant ofDecimal(BigDecimal value) {
     return write(out -> appendExact(value, out));
   }
 
   /** Converts a string to a JSON string. */
-  @Scalar("mysql.to_json")
+  @Scalar(value = "mysql.to_json", sql = Scalar.IMPLICIT)
   public static Variant ofString(String value) {
     return write(out -> out.string(value));
   }

@@ -40,7 +40,11 @@ public final class JsonExtraction {
   }
 
   /** Returns the value at a path without wildcards. */
-  @Scalar(value = "mysql.json_at", canFail = true, variantGrowth = CallContext.STRING_GROWTH)
+  @Scalar(
+      value = "mysql.json_at",
+      sql = "JSON_EXTRACT($0, $1)",
+      canFail = true,
+      variantGrowth = CallContext.STRING_GROWTH)
   public static @Nullable Variant at(Variant document, JsonPath path) {
     VariantReader reader = document.reader();
     int at = path.requireSingle().find(reader, 0);
@@ -133,7 +137,7 @@ public final class JsonExtraction {
   }
 
   /** Returns the string from which a JSON value is converted to a number. */
-  @Scalar("mysql.json_number_text")
+  @Scalar(value = "mysql.json_number_text", sql = Scalar.IMPLICIT)
   public static Text numberText(CallContext context, Variant value) {
     VariantReader reader = value.reader();
     return reader.kind(0) == VariantKind.BOOLEAN
@@ -142,7 +146,7 @@ public final class JsonExtraction {
   }
 
   /** Converts a JSON value to a BIGINT. A number is rounded, and a string must be an integer. */
-  @Scalar(value = "mysql.json_integer", canFail = true)
+  @Scalar(value = "mysql.json_integer", sql = Scalar.IMPLICIT, canFail = true)
   public static long integer(CallContext context, Variant value) {
     VariantReader reader = value.reader();
     if (reader.kind(0) == VariantKind.LONG) {

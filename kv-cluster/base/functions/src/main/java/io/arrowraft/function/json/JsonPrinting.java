@@ -25,7 +25,7 @@ public final class JsonPrinting {
   private JsonPrinting() {}
 
   /** Returns the text of a JSON value. */
-  @Scalar("mysql.json_text")
+  @Scalar(value = "mysql.json_text", sql = Scalar.IMPLICIT)
   public static Text text(CallContext context, Variant value) {
     return Text.of(print(context, value.reader(), 0));
   }

@@ -50,7 +50,7 @@ public final class SparkJson {
    *
    * @param digits those with which the Java version of Spark prints a double
    */
-  @Scalar(value = "spark.get_json_object", canFail = true)
+  @Scalar(value = "spark.get_json_object", sql = "GET_JSON_OBJECT($0, $1)", canFail = true)
   public static @Nullable Text getJsonObject(
       CallContext context, Text json, SparkJsonPath path, FloatingDigits digits) {
     context.reserve(MEMORY_FACTOR * json.length());

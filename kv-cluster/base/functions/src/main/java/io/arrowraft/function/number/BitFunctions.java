@@ -13,25 +13,25 @@ public final class BitFunctions {
   private BitFunctions() {}
 
   /** Returns the bits that are set in both integers. */
-  @Scalar("bitwise_and")
+  @Scalar(value = "bitwise_and", sql = "($0 & $1)")
   public static RowFunction and() {
     return new Bitwise(2, (left, right) -> left & right);
   }
 
   /** Returns the bits that are set in either integer. */
-  @Scalar("bitwise_or")
+  @Scalar(value = "bitwise_or", sql = "($0 | $1)")
   public static RowFunction or() {
     return new Bitwise(2, (left, right) -> left | right);
   }
 
   /** Returns the bits that are set in exactly one of two integers. */
-  @Scalar("bitwise_xor")
+  @Scalar(value = "bitwise_xor", sql = "($0 ^ $1)")
   public static RowFunction xor() {
     return new Bitwise(2, (left, right) -> left ^ right);
   }
 
   /** Inverts all bits of an integer. */
-  @Scalar("bitwise_not")
+  @Scalar(value = "bitwise_not", sql = "~$0")
   public static RowFunction not() {
     return new Bitwise(1, (bits, same) -> ~bits);
   }
@@ -43,13 +43,13 @@ public final class BitFunctions {
   }
 
   /** Shifts 64 bits to the left, and returns 0 for a distance of 64 or more. */
-  @Scalar("mysql.shift_left")
+  @Scalar(value = "mysql.shift_left", sql = "($0 << $1)")
   public static long shiftLeft(long bits, long distance) {
     return distance < 0 || distance >= Long.SIZE ? 0 : bits << distance;
   }
 
   /** Shifts 64 unsigned bits to the right, and returns 0 for a distance of 64 or more. */
-  @Scalar("mysql.shift_right")
+  @Scalar(value = "mysql.shift_right", sql = "($0 >> $1)")
   public static long shiftRight(long bits, long distance) {
     return distance < 0 || distance >= Long.SIZE ? 0 : bits >>> distance;
   }

@@ -9,7 +9,7 @@ public final class IntegerDivision {
   private IntegerDivision() {}
 
   /** Divides two integers, and discards the remainder. */
-  @Scalar(value = "div", canFail = true)
+  @Scalar(value = "div", sql = "($0 DIV $1)", canFail = true)
   public static long div(long dividend, long divisor) {
     if (divisor == 0) {
       throw new EvaluationException(EvaluationError.DIVIDE_BY_ZERO);

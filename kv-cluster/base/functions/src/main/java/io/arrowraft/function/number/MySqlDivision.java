@@ -21,13 +21,13 @@ public final class MySqlDivision {
   private MySqlDivision() {}
 
   /** Divides two decimals, and truncates the quotient to the scale of the result type. */
-  @Scalar(value = "mysql.divide", canFail = true, canWarn = true)
+  @Scalar(value = "mysql.divide", sql = "($0 / $1)", canFail = true, canWarn = true)
   public static RowFunction divide() {
     return new Quotient(Severity.FAIL);
   }
 
   /** Returns the divisor of an operator, or NULL with a warning if it is zero. */
-  @Scalar(value = "mysql.divisor", canWarn = true)
+  @Scalar(value = "mysql.divisor", sql = Scalar.IMPLICIT, canWarn = true)
   public static RowFunction divisor() {
     return new Divisor(Severity.FAIL);
   }

@@ -20,7 +20,7 @@ public final class MySqlOperators {
   private MySqlOperators() {}
 
   /** Reads 64 bits as a BIGINT UNSIGNED. */
-  @Scalar("mysql.unsigned")
+  @Scalar(value = "mysql.unsigned", sql = Scalar.IMPLICIT)
   public static RowFunction unsigned() {
     return new RowFunction() {
       @Override
@@ -36,7 +36,7 @@ public final class MySqlOperators {
   }
 
   /** Returns the result of an operator on unsigned integers, and fails if it is negative. */
-  @Scalar(value = "mysql.non_negative", canFail = true)
+  @Scalar(value = "mysql.non_negative", sql = Scalar.IMPLICIT, canFail = true)
   public static long nonNegative(long value) {
     if (value < 0) {
       throw overflow(value, "BIGINT UNSIGNED");
@@ -45,7 +45,7 @@ public final class MySqlOperators {
   }
 
   /** Returns the 64 bits of an integer, and fails unless it is a signed or an unsigned BIGINT. */
-  @Scalar(value = "mysql.checked_bits", canFail = true)
+  @Scalar(value = "mysql.checked_bits", sql = Scalar.IMPLICIT, canFail = true)
   public static long checkedBits(BigDecimal value, boolean unsigned) {
     if (value.compareTo(unsigned ? BigDecimal.ZERO : NumberParsing.LONG_MIN) < 0
         || value.compareTo(unsigned ? NumberParsing.UNSIGNED_MAX : NumberParsing.LONG_MAX) > 0) {
@@ -55,7 +55,7 @@ public final class MySqlOperators {
   }
 
   /** Returns a DOUBLE, and fails if it has overflowed. */
-  @Scalar(value = "mysql.finite", canFail = true)
+  @Scalar(value = "mysql.finite", sql = Scalar.IMPLICIT, canFail = true)
   public static double finite(double value) {
     if (!Double.isFinite(value)) {
       throw overflow(value, "DOUBLE");

@@ -42,13 +42,13 @@ public final class NumberParsing {
   private NumberParsing() {}
 
   /** Returns the DOUBLE at the start of a string, or 0. */
-  @Scalar(value = "mysql.to_double", canWarn = true)
+  @Scalar(value = "mysql.to_double", sql = Scalar.IMPLICIT, canWarn = true)
   public static double toDouble(CallContext context, Text text, Severity severity) {
     return prefix(context, text, DataType.Kind.DOUBLE, severity).doubleValue();
   }
 
   /** Returns the DECIMAL at the start of a string, limited to the range of the result type. */
-  @Scalar(value = "mysql.to_decimal", canWarn = true)
+  @Scalar(value = "mysql.to_decimal", sql = Scalar.IMPLICIT, canWarn = true)
   public static BigDecimal toDecimal(CallContext context, Text text, Severity severity) {
     DataType.Decimal type = (DataType.Decimal) context.resultType();
     BigDecimal number =
@@ -66,7 +66,7 @@ public final class NumberParsing {
   }
 
   /** Returns the 64 bits of the signed or unsigned integer at the start of a string. */
-  @Scalar(value = "mysql.to_integer", canWarn = true)
+  @Scalar(value = "mysql.to_integer", sql = Scalar.IMPLICIT, canWarn = true)
   public static long toInteger(CallContext context, Text text, Severity severity) {
     BigDecimal plain = parseShort(text);
     if (plain != null && plain.scale() == 0) {
@@ -145,13 +145,13 @@ public final class NumberParsing {
   }
 
   /** Rounds a string that must be a number to a BIGINT. */
-  @Scalar(value = "mysql.parse_integer", canFail = true)
+  @Scalar(value = "mysql.parse_integer", sql = Scalar.IMPLICIT, canFail = true)
   public static long parseRounded(Text text) {
     return toLong(parse(text).setScale(0, RoundingMode.HALF_UP));
   }
 
   /** Converts a string to a BOOLEAN, which unlike MySQL's TINYINT(1) holds only 0 and 1. */
-  @Scalar(value = "mysql.parse_boolean", canFail = true)
+  @Scalar(value = "mysql.parse_boolean", sql = Scalar.IMPLICIT, canFail = true)
   public static boolean parseBoolean(Text text) {
     String word = text.toString();
     if (word.equalsIgnoreCase("true") || word.equalsIgnoreCase("false")) {
@@ -169,7 +169,7 @@ public final class NumberParsing {
    *
    * @param certain false if the bytes can also come from a binary string
    */
-  @Scalar(value = "mysql.hexadecimal_literal", canFail = true)
+  @Scalar(value = "mysql.hexadecimal_literal", sql = Scalar.IMPLICIT, canFail = true)
   public static long hexadecimalLiteral(byte[] bytes, boolean certain) {
     if (bytes.length > Long.BYTES || (!certain && tryParse(Text.wrap(bytes)) != null)) {
       throw EvaluationError.INVALID_VALUE.exception(

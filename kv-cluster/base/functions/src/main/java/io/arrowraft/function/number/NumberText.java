@@ -20,25 +20,25 @@ public final class NumberText {
   private NumberText() {}
 
   /** Formats an integer. */
-  @Scalar("text_of")
+  @Scalar(value = "text_of", sql = Scalar.IMPLICIT)
   public static String ofInteger(long value) {
     return Long.toString(value);
   }
 
   /** Formats a decimal with all digits of its scale, and without an exponent. */
-  @Scalar("text_of")
+  @Scalar(value = "text_of", sql = Scalar.IMPLICIT)
   public static String ofDecimal(BigDecimal value) {
     return value.toPlainString();
   }
 
   /** Formats a DOUBLE with the fewest digits that identify it. */
-  @Scalar("mysql.double_text")
+  @Scalar(value = "mysql.double_text", sql = Scalar.IMPLICIT)
   public static String ofDouble(double value) {
     return Double.isFinite(value) ? VariantPrinter.mysqlNumber(shortest(value)) : javaText(value);
   }
 
   /** Formats a FLOAT with six significant digits. */
-  @Scalar("mysql.float_text")
+  @Scalar(value = "mysql.float_text", sql = Scalar.IMPLICIT)
   public static String ofFloat(float value) {
     return Float.isFinite(value)
         ? VariantPrinter.mysqlNumber(new BigDecimal(value, FLOAT_DIGITS))
@@ -88,7 +88,7 @@ public final class NumberText {
    * @param scale the number of fractional digits, or -1 to keep the number's own
    * @param width the length up to which zeros are prepended
    */
-  @Scalar("mysql.display")
+  @Scalar(value = "mysql.display", sql = Scalar.IMPLICIT)
   public static String display(Text number, int scale, int width) {
     // Other writers can store NaN and Infinity.
     BigDecimal finite = scale < 0 ? null : NumberParsing.tryParse(number);

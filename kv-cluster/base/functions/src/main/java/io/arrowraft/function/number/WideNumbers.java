@@ -49,49 +49,49 @@ public final class WideNumbers {
   }
 
   /** Converts a DECIMAL to a wide decimal with at least some fractional digits. */
-  @Scalar(value = "mysql.wide_decimal", canFail = true)
+  @Scalar(value = "mysql.wide_decimal", sql = Scalar.IMPLICIT, canFail = true)
   public static byte[] ofDecimal(BigDecimal value, int scale) {
     return encode(MySqlDecimals.padded(value, checkedScale(scale)));
   }
 
   /** Returns the wide decimal at the start of a string. */
-  @Scalar(value = "mysql.wide_decimal", canFail = true, canWarn = true)
+  @Scalar(value = "mysql.wide_decimal", sql = Scalar.IMPLICIT, canFail = true, canWarn = true)
   public static byte[] ofText(CallContext context, Text text, Severity severity) {
     return encode(NumberParsing.prefix(context, text, DataType.Kind.DECIMAL, severity));
   }
 
   /** Returns the sum of two wide decimals. */
-  @Scalar(value = "mysql.wide_add", canFail = true)
+  @Scalar(value = "mysql.wide_add", sql = "($0 + $1)", canFail = true)
   public static byte[] add(byte[] left, byte[] right) {
     return encode(MySqlDecimals.add(decode(left), decode(right)));
   }
 
   /** Returns the difference of two wide decimals. */
-  @Scalar(value = "mysql.wide_subtract", canFail = true)
+  @Scalar(value = "mysql.wide_subtract", sql = "($0 - $1)", canFail = true)
   public static byte[] subtract(byte[] left, byte[] right) {
     return encode(MySqlDecimals.subtract(decode(left), decode(right)));
   }
 
   /** Returns the product of two wide decimals. */
-  @Scalar(value = "mysql.wide_multiply", canFail = true)
+  @Scalar(value = "mysql.wide_multiply", sql = "($0 * $1)", canFail = true)
   public static byte[] multiply(byte[] left, byte[] right) {
     return encode(MySqlDecimals.multiply(decode(left), decode(right)));
   }
 
   /** Returns the quotient of two wide decimals. */
-  @Scalar(value = "mysql.wide_divide", canFail = true)
+  @Scalar(value = "mysql.wide_divide", sql = "($0 / $1)", canFail = true)
   public static byte[] divide(byte[] left, byte[] right) {
     return encode(MySqlDecimals.divide(decode(left), decode(right)));
   }
 
   /** Returns the remainder of two wide decimals. */
-  @Scalar(value = "mysql.wide_remainder", canFail = true)
+  @Scalar(value = "mysql.wide_remainder", sql = "($0 % $1)", canFail = true)
   public static byte[] remainder(byte[] left, byte[] right) {
     return encode(MySqlDecimals.remainder(decode(left), decode(right)));
   }
 
   /** Returns a wide decimal, or NULL with a warning if it is zero. */
-  @Scalar(value = "mysql.wide_divisor", canFail = true, canWarn = true)
+  @Scalar(value = "mysql.wide_divisor", sql = Scalar.IMPLICIT, canFail = true, canWarn = true)
   public static byte @Nullable [] divisor(CallContext context, byte[] number, Severity severity) {
     if (decode(number).signum() != 0) {
       return number;
@@ -101,31 +101,31 @@ public final class WideNumbers {
   }
 
   /** Returns the larger of two wide decimals. */
-  @Scalar(value = "mysql.wide_greatest", canFail = true)
+  @Scalar(value = "mysql.wide_greatest", sql = "GREATEST($0, $1)", canFail = true)
   public static byte[] greatest(byte[] left, byte[] right) {
     return encode(decode(left).max(decode(right)));
   }
 
   /** Returns the smaller of two wide decimals. */
-  @Scalar(value = "mysql.wide_least", canFail = true)
+  @Scalar(value = "mysql.wide_least", sql = "LEAST($0, $1)", canFail = true)
   public static byte[] least(byte[] left, byte[] right) {
     return encode(decode(left).min(decode(right)));
   }
 
   /** Negates a wide decimal. */
-  @Scalar(value = "mysql.wide_negate", canFail = true)
+  @Scalar(value = "mysql.wide_negate", sql = "(- $0)", canFail = true)
   public static byte[] negate(byte[] number) {
     return encode(decode(number).negate());
   }
 
   /** Returns the absolute value of a wide decimal. */
-  @Scalar(value = "mysql.wide_abs", canFail = true)
+  @Scalar(value = "mysql.wide_abs", sql = "ABS($0)", canFail = true)
   public static byte[] abs(byte[] number) {
     return encode(decode(number).abs());
   }
 
   /** Rounds a wide decimal to a number of fractional digits. */
-  @Scalar(value = "mysql.wide_round", canFail = true)
+  @Scalar(value = "mysql.wide_round", sql = "ROUND($0, $1, $2)", canFail = true)
   public static byte[] round(byte[] number, long digits, RoundingMode mode) {
     if (mode == RoundingMode.UNNECESSARY) {
       throw EvaluationError.INVALID_ARGUMENT.exception("%s is not a direction of rounding.", mode);
@@ -134,7 +134,7 @@ public final class WideNumbers {
   }
 
   /** Rounds a wide decimal to a scale, and fails if it exceeds a precision. */
-  @Scalar(value = "mysql.wide_cast", canFail = true)
+  @Scalar(value = "mysql.wide_cast", sql = "CAST($0 AS DECIMAL($1, $2))", canFail = true)
   public static byte[] cast(byte[] number, int precision, int scale) {
     BigDecimal rounded = decode(number).setScale(checkedScale(scale), RoundingMode.HALF_UP);
     if (!MySqlDecimals.fits(rounded, precision, scale)) {
@@ -145,32 +145,32 @@ public final class WideNumbers {
   }
 
   /** Converts a wide decimal to a DOUBLE. */
-  @Scalar(value = "mysql.wide_to_double", canFail = true)
+  @Scalar(value = "mysql.wide_to_double", sql = Scalar.IMPLICIT, canFail = true)
   public static double toDouble(byte[] number) {
     return decode(number).doubleValue();
   }
 
   /** Formats a wide decimal. */
-  @Scalar(value = "mysql.wide_text", canFail = true)
+  @Scalar(value = "mysql.wide_text", sql = Scalar.IMPLICIT, canFail = true)
   public static String text(byte[] number) {
     return decode(number).toPlainString();
   }
 
   /** Returns bytes that compare as the wide decimals do. */
-  @Scalar(value = "mysql.wide_key", canFail = true)
+  @Scalar(value = "mysql.wide_key", sql = Scalar.IMPLICIT, canFail = true)
   public static byte[] key(byte[] number) {
     return decode(number).setScale(SCALE_MAX).unscaledValue().add(KEY_OFFSET).toByteArray();
   }
 
   /** Rounds a wide decimal to a scale, and optionally pads it to that scale. */
-  @Scalar(value = "mysql.wide_shown", canFail = true)
+  @Scalar(value = "mysql.wide_shown", sql = Scalar.IMPLICIT, canFail = true)
   public static byte[] shown(byte[] number, int scale, boolean padded) {
     BigDecimal rounded = MySqlDecimals.round(decode(number), scale, RoundingMode.HALF_UP);
     return encode(padded ? rounded.setScale(checkedScale(scale)) : rounded);
   }
 
   /** Marks a wide decimal as a column of a query's result. The scales only describe that column. */
-  @Scalar("mysql.wide_result")
+  @Scalar(value = "mysql.wide_result", sql = Scalar.IMPLICIT)
   public static byte[] result(byte[] number, int shownScale, int typeScale) {
     return number;
   }
@@ -178,7 +178,7 @@ public final class WideNumbers {
   /**
    * Converts a wide decimal to a DECIMAL, and fails unless the digits that MySQL shows are kept.
    */
-  @Scalar(value = "mysql.wide_narrow", canFail = true)
+  @Scalar(value = "mysql.wide_narrow", sql = Scalar.IMPLICIT, canFail = true)
   public static BigDecimal narrow(CallContext context, byte[] number, int shownScale) {
     BigDecimal shown = MySqlDecimals.round(decode(number), shownScale, RoundingMode.HALF_UP);
     return exact(shown, ExactNumbers.scaleOf(context.resultType()));
@@ -212,7 +212,7 @@ public final class WideNumbers {
   }
 
   /** Returns a DECIMAL such that no other value of its type is between it and a wide decimal. */
-  @Scalar(value = "mysql.wide_adjacent", canFail = true)
+  @Scalar(value = "mysql.wide_adjacent", sql = Scalar.IMPLICIT, canFail = true)
   public static BigDecimal adjacent(CallContext context, byte[] number) {
     DataType.Decimal type = (DataType.Decimal) context.resultType();
     return MySqlDecimals.clamped(decode(number).setScale(type.scale(), RoundingMode.DOWN), type);

@@ -19,7 +19,7 @@ public final class CollationFunctions {
   private CollationFunctions() {}
 
   /** Returns bytes whose order is that of the string under a collation. */
-  @Scalar(SORT_KEY)
+  @Scalar(value = SORT_KEY, sql = "$0 COLLATE $1")
   public static byte[] sortKey(CallContext context, Text text, Collation collation) {
     return collation.sortKey(
         text.array(),
@@ -29,7 +29,7 @@ public final class CollationFunctions {
   }
 
   /** Replaces each character with one that represents all equal characters of a collation. */
-  @Scalar(FOLD)
+  @Scalar(value = FOLD, sql = "$0 COLLATE $1")
   public static Text fold(CallContext context, Text text, Collation collation) {
     if (text.isAscii()) {
       return Text.wrap(collation.foldAscii(text.array(), text.offset(), text.length()));
@@ -42,7 +42,7 @@ public final class CollationFunctions {
   }
 
   /** Folds a pattern of LIKE, and replaces its escape character with a backslash. */
-  @Scalar(FOLD_PATTERN)
+  @Scalar(value = FOLD_PATTERN, sql = Scalar.IMPLICIT)
   public static String foldPattern(String pattern, Collation collation, int escape) {
     return collation.foldPattern(pattern, escape);
   }

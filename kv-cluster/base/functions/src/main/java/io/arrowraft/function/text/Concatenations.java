@@ -118,7 +118,7 @@ public final class Concatenations {
   }
 
   /** Limits the bytes of a result of GROUP_CONCAT, without splitting a character. */
-  @Scalar(value = "mysql.group_concat_limit", canWarn = true)
+  @Scalar(value = "mysql.group_concat_limit", sql = Scalar.IMPLICIT, canWarn = true)
   public static Text limit(CallContext context, Text text, long bytesMax, Severity severity) {
     int end = keptBytes(context, text.length(), bytesMax, severity);
     while (end > 0 && end < text.length() && (text.at(end) & 0xC0) == 0x80) {
@@ -128,7 +128,7 @@ public final class Concatenations {
   }
 
   /** Limits the bytes of a binary result of GROUP_CONCAT. */
-  @Scalar(value = "mysql.group_concat_limit", canWarn = true)
+  @Scalar(value = "mysql.group_concat_limit", sql = Scalar.IMPLICIT, canWarn = true)
   public static byte[] limit(CallContext context, byte[] bytes, long bytesMax, Severity severity) {
     int end = keptBytes(context, bytes.length, bytesMax, severity);
     return end == bytes.length ? bytes : Arrays.copyOf(bytes, end);

@@ -46,13 +46,13 @@ public final class EnumMembers implements Prepared {
   }
 
   /** Returns the number of an ENUM value, or 0 if it is not a member. */
-  @Scalar("mysql.enum_number")
+  @Scalar(value = "mysql.enum_number", sql = "($0 + 0)")
   public static long enumNumber(Text value, EnumMembers members) {
     return members.positions.getOrDefault(value, 0);
   }
 
   /** Returns the number of a SET value, which has a bit for each member. */
-  @Scalar("mysql.set_number")
+  @Scalar(value = "mysql.set_number", sql = "($0 + 0)")
   public static long setNumber(Text value, EnumMembers members) {
     long bits = 0;
     for (int start = 0, at = 0; at <= value.length(); at++) {

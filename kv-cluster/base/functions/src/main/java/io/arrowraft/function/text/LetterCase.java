@@ -53,13 +53,13 @@ public final class LetterCase {
   }
 
   /** Converts to lower case by the default rules of Unicode 17. */
-  @Scalar("spark.lower")
+  @Scalar(value = "spark.lower", sql = "LOWER($0)")
   public static Text lower(CallContext context, Text text) {
     return LOWER.map(context, text);
   }
 
   /** Converts to lower case by a constant table with the mappings of the client's Spark version. */
-  @Scalar("spark.lower")
+  @Scalar(value = "spark.lower", sql = "LOWER($0)")
   public static RowFunction lowerByTable() {
     return new ByTable(LOWER);
   }
@@ -71,13 +71,13 @@ public final class LetterCase {
   }
 
   /** Converts to upper case by the default rules of Unicode 17. */
-  @Scalar("spark.upper")
+  @Scalar(value = "spark.upper", sql = "UPPER($0)")
   public static Text upper(CallContext context, Text text) {
     return UPPER.map(context, text);
   }
 
   /** Converts to upper case by a constant table with the mappings of the client's Spark version. */
-  @Scalar("spark.upper")
+  @Scalar(value = "spark.upper", sql = "UPPER($0)")
   public static RowFunction upperByTable() {
     return new ByTable(UPPER);
   }

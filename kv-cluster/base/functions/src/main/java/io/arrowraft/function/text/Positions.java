@@ -7,7 +7,7 @@ public final class Positions {
   private Positions() {}
 
   /** Clamps a position or length to an INTEGER whose negation does not overflow. */
-  @Scalar("mysql.to_position")
+  @Scalar(value = "mysql.to_position", sql = Scalar.IMPLICIT)
   public static int toInt(long value) {
     return (int) Math.max(-Integer.MAX_VALUE, Math.min(Integer.MAX_VALUE, value));
   }

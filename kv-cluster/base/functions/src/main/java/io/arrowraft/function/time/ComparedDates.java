@@ -24,7 +24,11 @@ public final class ComparedDates {
   private ComparedDates() {}
 
   /** Converts the digits of a number that is compared with a date. An invalid one always fails. */
-  @Scalar(value = "mysql.compared_date_number", canFail = true, canWarn = true)
+  @Scalar(
+      value = "mysql.compared_date_number",
+      sql = Scalar.IMPLICIT,
+      canFail = true,
+      canWarn = true)
   @SqlType({TIMESTAMP_NTZ, TIMESTAMP})
   public static long ofNumber(CallContext context, Text text, Zone zone, Severity severity) {
     Long datetime = MySqlDateConversions.toDatetime(context, text, zone, severity);
@@ -37,7 +41,11 @@ public final class ComparedDates {
   /**
    * Converts a constant string that is compared with a date. Unlike the number 0, '0' is invalid.
    */
-  @Scalar(value = "mysql.compared_date_string", canFail = true, canWarn = true)
+  @Scalar(
+      value = "mysql.compared_date_string",
+      sql = Scalar.IMPLICIT,
+      canFail = true,
+      canWarn = true)
   @SqlType({TIMESTAMP_NTZ, TIMESTAMP})
   public static long ofString(CallContext context, Text text, Zone zone, Severity severity) {
     if (text.equals(ZERO_DIGIT)) {
@@ -47,7 +55,7 @@ public final class ComparedDates {
   }
 
   /** Converts a string to a local time, or to the zero date if it is invalid. */
-  @Scalar(value = "mysql.datetime_or_zero", canWarn = true)
+  @Scalar(value = "mysql.datetime_or_zero", sql = Scalar.IMPLICIT, canWarn = true)
   @SqlType(TIMESTAMP_NTZ)
   public static long datetimeOrZero(CallContext context, Text text, Zone zone, Severity severity) {
     return Objects.requireNonNullElse(
@@ -55,7 +63,7 @@ public final class ComparedDates {
   }
 
   /** Returns the first date that does not start before a local time. */
-  @Scalar("mysql.ceiling_date")
+  @Scalar(value = "mysql.ceiling_date", sql = Scalar.IMPLICIT)
   @SqlType(DATE)
   public static int ceilingDate(@SqlType(TIMESTAMP_NTZ) long datetime) {
     return -DateCasts.date(-datetime);
@@ -64,7 +72,7 @@ public final class ComparedDates {
   /**
    * Returns the date that equals a local time. If there is none, returns one that no column holds.
    */
-  @Scalar("mysql.exact_date")
+  @Scalar(value = "mysql.exact_date", sql = Scalar.IMPLICIT)
   @SqlType(DATE)
   public static int exactDate(@SqlType(TIMESTAMP_NTZ) long datetime) {
     return DateCasts.timeOfDay(datetime) == 0 ? DateCasts.date(datetime) : ZeroDates.DAYS - 1;

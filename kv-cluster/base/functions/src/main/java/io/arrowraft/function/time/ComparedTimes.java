@@ -30,7 +30,7 @@ public final class ComparedTimes {
   /**
    * Converts a string to a time with some fractional digits, or to a substitute if it is invalid.
    */
-  @Scalar(value = "mysql.compared_time", canFail = true, canWarn = true)
+  @Scalar(value = "mysql.compared_time", sql = Scalar.IMPLICIT, canFail = true, canWarn = true)
   public static long timeOr(
       CallContext context, Text text, int digits, long substitute, Severity severity) {
     OptionalLong time = parse(text);
@@ -45,7 +45,7 @@ public final class ComparedTimes {
   }
 
   /** Converts a bound of {@code BETWEEN} to a time. An empty string is midnight. */
-  @Scalar(value = "mysql.time_bound", canFail = true)
+  @Scalar(value = "mysql.time_bound", sql = Scalar.IMPLICIT, canFail = true)
   public static long timeBound(Text text, int digits) {
     return isBlank(text)
         ? 0
@@ -66,13 +66,13 @@ public final class ComparedTimes {
    * Rejects a time such as '90000'. For such a string, a plan does not record whether it is a
    * literal or an argument, which MySQL compares differently.
    */
-  @Scalar(value = "mysql.require_clock_form", canFail = true)
+  @Scalar(value = "mysql.require_clock_form", sql = Scalar.IMPLICIT, canFail = true)
   public static Text requireClockForm(Text text) {
     return resemblesClockTime(text) ? text : requireShownForm(text, 0);
   }
 
   /** Rejects a valid time unless it is written as a {@code TIME(digits)} is shown. */
-  @Scalar(value = "mysql.require_shown_form", canFail = true)
+  @Scalar(value = "mysql.require_shown_form", sql = Scalar.IMPLICIT, canFail = true)
   public static Text requireShownForm(Text text, int digits) {
     OptionalLong time = parse(text);
     Text shown = time.isPresent() ? MySqlDateFormats.timeText(time.getAsLong(), digits) : text;

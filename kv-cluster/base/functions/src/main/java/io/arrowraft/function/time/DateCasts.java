@@ -34,35 +34,35 @@ public final class DateCasts {
   }
 
   /** Returns the local time at which a date starts. */
-  @Scalar("midnight")
+  @Scalar(value = "midnight", sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP_NTZ)
   public static long midnight(@SqlType(DATE) int date) {
     return date * DAY;
   }
 
   /** Returns the local time of an instant. */
-  @Scalar(AT_ZONE)
+  @Scalar(value = AT_ZONE, sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP_NTZ)
   public static long toLocal(@SqlType(TIMESTAMP) long instant, Zone zone) {
     return zone.toLocal(instant);
   }
 
   /** Returns the instant of a local time. See {@link Zone#toInstant(long)}. */
-  @Scalar(AT_ZONE)
+  @Scalar(value = AT_ZONE, sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP)
   public static long toInstant(@SqlType(TIMESTAMP_NTZ) long datetime, Zone zone) {
     return zone.toInstant(datetime);
   }
 
   /** Returns the first instant of a date. */
-  @Scalar(AT_ZONE)
+  @Scalar(value = AT_ZONE, sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP)
   public static long startOfDay(@SqlType(DATE) int date, Zone zone) {
     return zone.toInstantOrGapEnd(midnight(date));
   }
 
   /** Returns NULL for MySQL's zero date, and any other date or timestamp unchanged. */
-  @Scalar(NULL_IF_ZERO)
+  @Scalar(value = NULL_IF_ZERO, sql = Scalar.IMPLICIT)
   public static RowFunction nullIfZero() {
     return new NullIfZero();
   }

@@ -45,7 +45,7 @@ public final class MySqlDateConversions {
   }
 
   /** Converts a string to a DATETIME or a TIMESTAMP, whichever is the type of the call. */
-  @Scalar(value = "mysql.to_datetime", canWarn = true)
+  @Scalar(value = "mysql.to_datetime", sql = Scalar.IMPLICIT, canWarn = true)
   @SqlType({TIMESTAMP_NTZ, TIMESTAMP})
   public static @Nullable Long toDatetime(
       CallContext context, Text text, Zone zone, Severity severity) {
@@ -57,14 +57,14 @@ public final class MySqlDateConversions {
   }
 
   /** Converts a string to a TIMESTAMP, and fails in every mode if it is invalid. */
-  @Scalar(value = "mysql.parse_timestamp", canFail = true)
+  @Scalar(value = "mysql.parse_timestamp", sql = Scalar.IMPLICIT, canFail = true)
   @SqlType(TIMESTAMP)
   public static long parseTimestamp(Text text, Zone zone) {
     return MySqlDateText.parse(text).toInstant(zone);
   }
 
   /** Converts a string to a time. */
-  @Scalar(value = "mysql.to_time", canWarn = true)
+  @Scalar(value = "mysql.to_time", sql = Scalar.IMPLICIT, canWarn = true)
   public static @Nullable Long toTime(CallContext context, Text text, Severity severity) {
     Long time = parseLeniently(context, text, MySqlDateText::parseTime, severity);
     if (time != null) {

@@ -81,7 +81,7 @@ public final class MySqlDateFormats {
   private record StandardPatterns(String date, String time, String datetime) {}
 
   /** Converts a date to a string. */
-  @Scalar("mysql.date_text")
+  @Scalar(value = "mysql.date_text", sql = Scalar.IMPLICIT)
   public static Text dateText(@SqlType(DATE) int date) {
     return writeDate(date).toText();
   }
@@ -90,7 +90,7 @@ public final class MySqlDateFormats {
    * Converts a local time to a string with a number of fractional digits. It has all six if fewer
    * would hide some.
    */
-  @Scalar("mysql.datetime_text")
+  @Scalar(value = "mysql.datetime_text", sql = Scalar.IMPLICIT)
   public static Text datetimeText(@SqlType(TIMESTAMP_NTZ) long datetime, int digits) {
     return withTime(
         writeDate(DateCasts.date(datetime)).put(' '), DateCasts.timeOfDay(datetime), digits);
@@ -100,7 +100,7 @@ public final class MySqlDateFormats {
    * Converts a time to a string with a number of fractional digits. It has all six if fewer would
    * hide some.
    */
-  @Scalar("mysql.time_text")
+  @Scalar(value = "mysql.time_text", sql = Scalar.IMPLICIT)
   public static Text timeText(long time, int digits) {
     return withTime(new DateWriter(TEXT_BYTES_MAX).ascii(sign(time)), length(time), digits);
   }
@@ -134,20 +134,20 @@ public final class MySqlDateFormats {
   }
 
   /** Converts a date to the number YYYYMMDD. */
-  @Scalar("mysql.date_number")
+  @Scalar(value = "mysql.date_number", sql = Scalar.IMPLICIT)
   public static long dateNumber(@SqlType(DATE) int date) {
     return MySqlDates.yearMonth(date) * 100L + MySqlDates.day(date);
   }
 
   /** Converts a local time to the number YYYYMMDDhhmmss with a fraction. */
-  @Scalar("mysql.date_number")
+  @Scalar(value = "mysql.date_number", sql = Scalar.IMPLICIT)
   public static BigDecimal datetimeNumber(@SqlType(TIMESTAMP_NTZ) long datetime) {
     return BigDecimal.valueOf(dateNumber(DateCasts.date(datetime)) * 1_000_000)
         .add(timeNumber(DateCasts.timeOfDay(datetime)));
   }
 
   /** Converts a time to the number hhmmss with a fraction. */
-  @Scalar("mysql.time_number")
+  @Scalar(value = "mysql.time_number", sql = Scalar.IMPLICIT)
   public static BigDecimal timeNumber(long time) {
     return BigDecimal.valueOf(
         MySqlTimes.extractFields(CompoundUnit.HOUR_MICROSECOND, 0, time), FRACTION_DIGITS);

@@ -152,14 +152,14 @@ public final class MySqlDates {
   }
 
   /** Truncates a local time to a number of fractional digits. */
-  @Scalar("mysql.truncate_datetime")
+  @Scalar(value = "mysql.truncate_datetime", sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP_NTZ)
   public static long truncateFraction(@SqlType(TIMESTAMP_NTZ) long datetime, long digits) {
     return datetime - Math.floorMod(datetime, Micros.ofLastDigit(digits));
   }
 
   /** Rounds a local time to a number of fractional digits. */
-  @Scalar("mysql.round_datetime")
+  @Scalar(value = "mysql.round_datetime", sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP_NTZ)
   public static long roundDatetime(@SqlType(TIMESTAMP_NTZ) long datetime, long digits) {
     return truncateFraction(datetime + Micros.ofLastDigit(digits) / 2, digits);

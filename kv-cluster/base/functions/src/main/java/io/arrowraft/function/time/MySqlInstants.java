@@ -19,14 +19,14 @@ public final class MySqlInstants {
   private MySqlInstants() {}
 
   /** Returns the local time of an instant. The zero date is the same in every time zone. */
-  @Scalar("mysql.at_zone")
+  @Scalar(value = "mysql.at_zone", sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP_NTZ)
   public static long toLocal(@SqlType(TIMESTAMP) long instant, Zone zone) {
     return instant == ZeroDates.MICROS ? instant : zone.toLocal(instant);
   }
 
   /** Returns the instant of a local time. The zero date is the same in every time zone. */
-  @Scalar("mysql.at_zone")
+  @Scalar(value = "mysql.at_zone", sql = Scalar.IMPLICIT)
   @SqlType(TIMESTAMP)
   public static long toInstant(@SqlType(TIMESTAMP_NTZ) long datetime, Zone zone) {
     return datetime == ZeroDates.MICROS ? datetime : zone.toInstant(datetime);
@@ -54,7 +54,7 @@ public final class MySqlInstants {
   }
 
   /** Returns the seconds since 1970 with their fraction, or 0 outside the range of Unix time. */
-  @Scalar("mysql.fractional_unix_timestamp")
+  @Scalar(value = "mysql.fractional_unix_timestamp", sql = "UNIX_TIMESTAMP($0)")
   public static BigDecimal toFractionalUnixTime(@SqlType(TIMESTAMP) long instant) {
     return BigDecimal.valueOf(unixMicros(instant), FRACTION_DIGITS);
   }

@@ -40,13 +40,13 @@ public final class MySqlIntervals {
   }
 
   /** Returns the day-time interval of a number of units, up to weeks. */
-  @Scalar("mysql.day_time_interval")
+  @Scalar(value = "mysql.day_time_interval", sql = "INTERVAL $0 $1")
   public static long ofUnits(long amount, DateUnit unit) {
     return limited(amount, MICROS_MAX / unit.micros()) * unit.micros();
   }
 
   /** Returns the day-time interval of a fractional number of seconds. */
-  @Scalar("mysql.seconds_interval")
+  @Scalar(value = "mysql.seconds_interval", sql = "INTERVAL $0 SECOND")
   public static long ofSeconds(BigDecimal seconds) {
     return seconds
         .min(SECONDS_MAX)
@@ -56,7 +56,7 @@ public final class MySqlIntervals {
   }
 
   /** Returns the year-month interval of a number of months, quarters or years. */
-  @Scalar("mysql.year_month_interval")
+  @Scalar(value = "mysql.year_month_interval", sql = "INTERVAL $0 $1")
   public static int ofMonths(long amount, DateUnit unit) {
     return (int) limited(amount, MICROS_MAX / unit.micros()) * unit.months();
   }
@@ -71,7 +71,7 @@ public final class MySqlIntervals {
    * Parses the value of an interval with a unit such as {@code DAY_SECOND}. If fields are missing,
    * they are the leading ones.
    */
-  @Scalar(value = "mysql.parse_interval", canFail = true)
+  @Scalar(value = "mysql.parse_interval", sql = "INTERVAL $0 $1", canFail = true)
   public static long parse(Text text, CompoundUnit unit) {
     try {
       DateScanner in = new DateScanner(text);
@@ -107,13 +107,13 @@ public final class MySqlIntervals {
   }
 
   /** Negates a day-time interval. */
-  @Scalar("mysql.negate_interval")
+  @Scalar(value = "mysql.negate_interval", sql = "(- $0)")
   public static long negate(long interval) {
     return -limited(interval);
   }
 
   /** Negates a year-month interval. */
-  @Scalar("mysql.negate_months")
+  @Scalar(value = "mysql.negate_months", sql = "(- $0)")
   public static int negateMonths(int months) {
     return -ofMonths(months, DateUnit.MONTH);
   }

@@ -24,7 +24,7 @@ public final class MySqlTimes {
   }
 
   /** Limits an interval to the range of a time. */
-  @Scalar(value = "mysql.clamp_time", canWarn = true)
+  @Scalar(value = "mysql.clamp_time", sql = Scalar.IMPLICIT, canWarn = true)
   public static long clamp(CallContext context, long interval, Severity severity) {
     if (isInRange(interval)) {
       return interval;
@@ -37,7 +37,7 @@ public final class MySqlTimes {
   }
 
   /** Rounds a time to a number of fractional digits, half away from zero. */
-  @Scalar("mysql.round_time")
+  @Scalar(value = "mysql.round_time", sql = Scalar.IMPLICIT)
   public static long round(long time, long digits) {
     return Long.signum(time) * MySqlDates.roundDatetime(Math.abs(time), digits);
   }
@@ -49,7 +49,7 @@ public final class MySqlTimes {
   }
 
   /** Returns the hours, minutes, seconds or microseconds of a time, without its sign. */
-  @Scalar("mysql.time_field")
+  @Scalar(value = "mysql.time_field", sql = "EXTRACT($0 FROM $1)")
   public static int field(DateUnit unit, long time) {
     return Math.abs(extract(unit, time));
   }

@@ -54,13 +54,13 @@ public final class SparkDateText {
   }
 
   /** Casts a date to a string. */
-  @Scalar("spark.date_text")
+  @Scalar(value = "spark.date_text", sql = Scalar.IMPLICIT)
   public static Text dateText(CallContext context, @SqlType(DATE) int date) {
     return formatDate(context, date, ISO_DATE);
   }
 
   /** Casts a local time to a string, without the trailing zeros of its fraction. */
-  @Scalar("spark.date_text")
+  @Scalar(value = "spark.date_text", sql = Scalar.IMPLICIT)
   public static Text datetimeText(CallContext context, @SqlType(TIMESTAMP_NTZ) long datetime) {
     Text text = format(context, datetime, ISO_DATETIME);
     int end = text.length();

@@ -4,6 +4,7 @@ import static io.arrowraft.function.time.Micros.SECOND;
 
 import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.Prepared;
+import io.arrowraft.function.SessionSetting;
 import io.arrowraft.function.Text;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
  * +01:00}. A plan for another process {@linkplain #withRules appends the rules}, because that JVM
  * may have another version of them.
  */
-public final class Zone implements Prepared {
+public final class Zone implements Prepared, SessionSetting {
   private static final char RULES_SEPARATOR = '\0';
 
   /** Exceeds a name followed by the largest rules. */

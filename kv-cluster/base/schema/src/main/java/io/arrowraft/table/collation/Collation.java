@@ -1,6 +1,7 @@
 package io.arrowraft.table.collation;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -216,6 +217,23 @@ public enum Collation {
       }
     }
     return folded.toString();
+  }
+
+  /**
+   * Returns a string of printable ASCII characters that has exactly a sort key, or empty if none is
+   * found. Unlike {@link #describe}, it is fast.
+   */
+  public Optional<String> asciiWithSortKey(byte[] sortKey) {
+    WeightTable primary = tables().levels().get(0);
+    StringBuilder text = new StringBuilder();
+    for (int weight : SortKeyWriter.weightsOf(sortKey, wide, tables().space())) {
+      char found = '~'; // descends, to prefer lowercase letters
+      while (found > ' ' && primary.of(found)[0] != weight) {
+        found--;
+      }
+      text.append(found);
+    }
+    return Optional.of(text.toString()).filter(ascii -> Arrays.equals(sortKey(ascii), sortKey));
   }
 
   /**

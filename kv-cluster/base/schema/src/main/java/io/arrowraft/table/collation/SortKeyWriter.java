@@ -116,10 +116,10 @@ final class SortKeyWriter {
   /** Returns the weights of the first level of a sort key. */
   static int[] weightsOf(byte[] key, boolean wide, int space) {
     IntStream.Builder weights = IntStream.builder();
-    for (int at = 0; at < key.length; ) {
+    for (int at = 0; at + (wide ? 1 : 0) < key.length; ) {
       int weight = wide ? ByteBuffer.wrap(key).getChar(at) : CodePoints.at(key, at, key.length);
       at += wide ? Character.BYTES : CodePoints.length(key, at, key.length);
-      if ((wide && weight == 0) || (weight == space && key[at++] == AT_END)) {
+      if ((wide && weight == 0) || (weight == space && at < key.length && key[at++] == AT_END)) {
         break;
       }
       weights.add(weight);

@@ -45,7 +45,7 @@ final class ColumnarPlans {
                 .noneMatch(call -> call.function().dependsOnRowOrder());
       }
       if (!step.isStreaming()) {
-        return step instanceof PlanStep.TopN;
+        return step instanceof PlanStep.TopRows;
       }
     }
     return false;

@@ -106,7 +106,7 @@ class PushDownRuleTest extends RuleTestBase {
 
     assertThat(Trees.nodes(plan, Filter.class))
         .map(filter -> Trees.sql(filter.condition()))
-        .containsExactly("(SIN(CAST(id AS DOUBLE)) > 0.0D)");
+        .containsExactly("(SIN(CAST(id AS DOUBLE)) > 0.0)");
     assertThat(scanOf("customers", plan)).contains("LIKE(name", "not pushed=[(SIN(");
   }
 
@@ -138,6 +138,18 @@ class PushDownRuleTest extends RuleTestBase {
     LogicalPlan plan = pushed("SELECT id FROM customers WHERE if(id >= 0, id, 1 % 0) > 1");
 
     assertThat(Trees.nodes(plan, Filter.class)).hasSize(1);
+  }
+
+  @Test
+  void pushesRankLimitButNoFilterOnTheRankedRows() {
+    String sql =
+        "SELECT line FROM (SELECT *, rank() OVER (PARTITION BY flag ORDER BY price DESC) AS n FROM lines) WHERE n < 3 AND pieces > 1";
+
+    assertThat(scanOf("lines", plan(sql).optimizedPlan()))
+        .contains(
+            "pushed filters=[]",
+            "pushed rank limit=[RANK() OVER (PARTITION BY flag ORDER BY price DESC",
+            ") <= 2]");
   }
 
   @Test

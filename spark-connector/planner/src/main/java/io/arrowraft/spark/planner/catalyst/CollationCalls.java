@@ -8,7 +8,6 @@ import java.util.Set;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Like;
 import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.PrettyAttribute;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StringType;
@@ -79,23 +78,6 @@ public final class CollationCalls {
   /** Returns whether a type is a string with any other collation of Spark. */
   public static boolean isCollatedString(DataType type) {
     return type instanceof StringType && !isBinaryString(type);
-  }
-
-  /** Replaces one of these expressions with its short form for {@code EXPLAIN}. */
-  static Expression readable(Expression node) {
-    if (methodOf(node).isEmpty()) {
-      return node;
-    }
-    Expression text = node.children().head();
-
-    if (text.references().isEmpty() && !(text instanceof PrettyAttribute)) {
-      // The enclosing expressions check the types of their operands.
-      return text.dataType().equals(node.dataType())
-          ? text
-          : new PrettyAttribute(text.sql(), node.dataType());
-    }
-    return new PrettyAttribute(
-        text.sql() + " COLLATE " + collationOf(node).sqlName(), node.dataType());
   }
 
   /** Returns the argument by which a library function receives a collation. */

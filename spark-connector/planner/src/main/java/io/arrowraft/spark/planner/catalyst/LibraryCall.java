@@ -108,6 +108,14 @@ public class LibraryCall extends Expression implements Serializable {
     return of(name, type, arguments);
   }
 
+  /** Formats the call for {@code EXPLAIN}, given the SQL of its arguments. */
+  final String toSql(List<String> arguments) {
+    // Only a call with an untyped NULL matches no overload.
+    return FunctionLibrary.resolve(name, binding().signature)
+        .map(function -> function.toSql(arguments))
+        .orElse("NULL");
+  }
+
   private Binding binding() {
     Binding known = binding;
     if (known == null) {

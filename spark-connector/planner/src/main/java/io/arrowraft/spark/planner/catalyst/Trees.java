@@ -135,14 +135,9 @@ public final class Trees {
                     : part));
   }
 
-  /** Formats an expression for display, without catalog and table qualifiers. */
+  /** Formats an expression for users. The result need not be valid SQL. */
   public static String sql(Expression expression) {
-    UnaryOperator<Expression> bare =
-        part ->
-            part instanceof AttributeReference column
-                ? column.withQualifier(seq(List.of()))
-                : CollationCalls.readable(part);
-    return expression.transformUp(everywhere(bare)).sql();
+    return CatalystSql.of(expression);
   }
 
   /** Adapts a function to the partial function that {@code transform} requires. */

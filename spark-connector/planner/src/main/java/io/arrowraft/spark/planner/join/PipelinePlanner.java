@@ -31,13 +31,15 @@ import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Union;
 import org.apache.spark.sql.catalyst.plans.logical.UnionLoopRef;
+import org.apache.spark.sql.catalyst.plans.logical.Window;
+import org.apache.spark.sql.catalyst.plans.logical.WindowGroupLimit;
 import scala.Option;
 
 /**
  * Translates the operators of one optimized plan into pipelines, from the leaves up.
  *
- * <p>The vectorized engine lacks some operators. In {@code a JOIN (SELECT k, RANK() OVER (...) FROM
- * b) r ON a.k = r.k}, the SQL server runs the window itself and passes its rows to the join's
+ * <p>The vectorized engine lacks some operators. In {@code a JOIN (SELECT k, STDDEV(x) OVER (...)
+ * FROM b) r ON a.k = r.k}, the SQL server runs the window itself and passes its rows to the join's
  * pipeline. A join that is pushed down from a Spark job has no such host, so it is not translated.
  */
 public final class PipelinePlanner {
@@ -64,8 +66,8 @@ public final class PipelinePlanner {
   }
 
   /**
-   * Replaces the joins, aggregations and sorts that the engine can run with relations of {@link
-   * PipelineScan}. The other operators remain for the host, also those below a pipeline.
+   * Replaces the joins, aggregations, windows and sorts that the engine can run with relations of
+   * {@link PipelineScan}. The other operators remain for the host, also those below a pipeline.
    */
   public static LogicalPlan vectorize(LogicalPlan plan) {
     return new PipelinePlanner(plan, /* hostHasOperators= */ true).rewrite(plan, RowLimit.NONE);
@@ -104,7 +106,10 @@ public final class PipelinePlanner {
     Optional<PlannedRows> rows = Optional.empty();
     if (node instanceof Sort sort && sort.global() && isSelfContained(node)) {
       rows = NotPushableException.attempt(() -> sort(sort, limit));
-    } else if (node instanceof Join || node instanceof Aggregate || isWorthVectorizing(node)) {
+    } else if (node instanceof Join
+        || node instanceof Aggregate
+        || isWorthVectorizing(node)
+        || isVectorizedWindow(node)) {
       rows = vectorized(node);
     }
     return rows.map(found -> toPlan(found, node)).orElseGet(() -> withRewrittenInputs(node, limit));
@@ -117,6 +122,12 @@ public final class PipelinePlanner {
   private static boolean isWorthVectorizing(LogicalPlan node) {
     return node instanceof Filter filter
         && (filter.child() instanceof Aggregate || !SingleRowSubqueries.of(filter).isEmpty());
+  }
+
+  /** Includes a filter above the window, which usually removes most of its rows. */
+  private boolean isVectorizedWindow(LogicalPlan node) {
+    LogicalPlan unfiltered = node instanceof Filter filter ? filter.child() : node;
+    return unfiltered instanceof Window && vectorized(unfiltered).isPresent();
   }
 
   private LogicalPlan withRewrittenInputs(LogicalPlan node, RowLimit limit) {
@@ -147,6 +158,8 @@ public final class PipelinePlanner {
               : onStrings);
     } else if (node instanceof Sort sort && sort.global()) {
       return sort(sort, RowLimit.NONE);
+    } else if (node instanceof Window window) {
+      return window(window);
     }
     throw new NotPushableException("the engine has no operator " + node.nodeName());
   }
@@ -192,6 +205,14 @@ public final class PipelinePlanner {
     return join.joinType() instanceof InnerLike
         ? InnerJoins.plan(join, join.outputSet(), scope, this::input).project(output)
         : DirectedJoin.of(join).plan(output, this::input);
+  }
+
+  /** A window below a join of a Spark job stays on Spark's executors. */
+  private PlannedRows window(Window window) {
+    requireHostOperators(window);
+    LogicalPlan rows =
+        window.child() instanceof WindowGroupLimit limit ? limit.child() : window.child();
+    return Windows.plan(window, input(rows));
   }
 
   private PlannedRows sort(Sort sort, RowLimit limit) {

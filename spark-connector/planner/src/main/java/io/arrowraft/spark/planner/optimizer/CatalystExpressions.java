@@ -1,6 +1,7 @@
 package io.arrowraft.spark.planner.optimizer;
 
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.coprocessor.plan.VariantTargets;
 import io.arrowraft.spark.planner.catalyst.CollationCalls;
 import io.arrowraft.spark.planner.catalyst.LibraryCall;
@@ -26,6 +27,7 @@ import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.BinaryArithmetic;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.Collate;
+import org.apache.spark.sql.catalyst.expressions.Descending$;
 import org.apache.spark.sql.catalyst.expressions.Divide;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.GetStructField;
@@ -34,9 +36,11 @@ import org.apache.spark.sql.catalyst.expressions.IsNull;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.Multiply;
 import org.apache.spark.sql.catalyst.expressions.Not;
+import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
 import org.apache.spark.sql.catalyst.expressions.Or;
 import org.apache.spark.sql.catalyst.expressions.PlanExpression;
 import org.apache.spark.sql.catalyst.expressions.Remainder;
+import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.expressions.Subtract;
 import org.apache.spark.sql.catalyst.expressions.TaggingExpression;
 import org.apache.spark.sql.catalyst.expressions.TimeZoneAwareExpression;
@@ -140,6 +144,14 @@ public final class CatalystExpressions {
         translated.type().equals(resultType(node)),
         "stores would return a different type for " + node.prettyName());
     return translated;
+  }
+
+  /** Like {@link #translate}, for a sort key. */
+  public SortKey sortKey(SortOrder order) {
+    return new SortKey(
+        translate(order.child()),
+        order.direction() instanceof Descending$,
+        order.nullOrdering() instanceof NullsFirst$);
   }
 
   /**

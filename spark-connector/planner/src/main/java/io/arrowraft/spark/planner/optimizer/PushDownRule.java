@@ -1,6 +1,5 @@
 package io.arrowraft.spark.planner.optimizer;
 
-import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.pushdown.TikvOrder;
@@ -15,11 +14,9 @@ import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.BloomFilterMightContain;
-import org.apache.spark.sql.catalyst.expressions.Descending$;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruning;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
 import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.plans.logical.Aggregate;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
@@ -29,6 +26,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Sort;
 import org.apache.spark.sql.catalyst.plans.logical.Subquery;
 import org.apache.spark.sql.catalyst.plans.logical.Union;
+import org.apache.spark.sql.catalyst.plans.logical.WindowGroupLimit;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import scala.collection.immutable.Seq;
@@ -75,6 +73,9 @@ public final class PushDownRule extends Rule<LogicalPlan> {
       return ScanInput.of(GroupingSets.inputOf(aggregate))
           .map(input -> aggregated(aggregate, input))
           .orElse(node);
+    }
+    if (node instanceof WindowGroupLimit limit) {
+      return ScanInput.of(limit.child()).map(input -> rankLimited(limit, input)).orElse(node);
     }
     if (node instanceof LocalLimit limit && limit.limitExpr() instanceof Literal rows) {
       return withChild(limit, pushTopN(limit.child(), (Integer) rows.value()));
@@ -188,16 +189,25 @@ public final class PushDownRule extends Rule<LogicalPlan> {
     }
   }
 
+  /** See {@link RankLimits}. */
+  private static LogicalPlan rankLimited(WindowGroupLimit limit, ScanInput input) {
+    try {
+      ScanInput ranked = withoutFilters(input);
+      ScanRewrite scan = ranked.scan().rewrite();
+      scan.partitionTopN(
+          RankLimits.translate(limit, new CatalystExpressions(ranked, scan.calls())));
+      return withChild(limit, ranked.over(ranked.unordered(scan.build())));
+    } catch (NotPushableException why) {
+      return explained(limit, input, "top " + limit.limit() + " of each partition", why);
+    }
+  }
+
   private static TikvOrder order(List<SortOrder> orders, ScanInput input, ScanRewrite scan) {
     CatalystExpressions expressions = new CatalystExpressions(input, scan.calls());
     return new TikvOrder(
         orders.stream()
-            .map(
-                order ->
-                    new SortKey(
-                        TikvOrder.key(expressions.translate(order.child()), scan.calls()),
-                        order.direction() instanceof Descending$,
-                        order.nullOrdering() instanceof NullsFirst$))
+            .map(expressions::sortKey)
+            .map(key -> key.withExpression(TikvOrder.key(key.expression(), scan.calls())))
             .toList(),
         orders.stream().map(Trees::sql).toList().toString());
   }

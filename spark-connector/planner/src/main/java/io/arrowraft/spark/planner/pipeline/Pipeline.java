@@ -1,5 +1,6 @@
 package io.arrowraft.spark.planner.pipeline;
 
+import io.arrowraft.coprocessor.engine.window.WindowDefinition;
 import io.arrowraft.coprocessor.plan.KeySet;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.SortKey;
@@ -33,6 +34,14 @@ public record Pipeline(Source source, List<Step> steps) {
 
     /** Returns the estimated number of rows. */
     double rows();
+  }
+
+  /** A source that reads all rows of another pipeline before it returns any. */
+  public sealed interface Buffered extends Source {
+    Pipeline input();
+
+    /** Returns its line in {@code EXPLAIN}. */
+    String text();
   }
 
   /** A scan in the stores. */
@@ -71,7 +80,7 @@ public record Pipeline(Source source, List<Step> steps) {
       PlanStep.PartialAggregation aggregation,
       String text,
       double rows)
-      implements Source {
+      implements Buffered {
     @Override
     public List<DataType> types() {
       return aggregation.columns(input.types());
@@ -79,10 +88,23 @@ public record Pipeline(Source source, List<Step> steps) {
   }
 
   /** Another pipeline's rows, sorted by keys that refer to its columns. */
-  public record Sorted(Pipeline input, List<SortKey> keys, String text) implements Source {
+  public record Sorted(Pipeline input, List<SortKey> keys, String text) implements Buffered {
     @Override
     public List<DataType> types() {
       return input.types();
+    }
+
+    @Override
+    public double rows() {
+      return input.rows();
+    }
+  }
+
+  /** Another pipeline's rows and their window functions, sorted by partition and order. */
+  public record Windowed(Pipeline input, WindowDefinition window, String text) implements Buffered {
+    @Override
+    public List<DataType> types() {
+      return window.columns(input.types());
     }
 
     @Override
@@ -190,10 +212,7 @@ public record Pipeline(Source source, List<Step> steps) {
 
   /** Returns the pipeline that the source aggregates or sorts. */
   Optional<Pipeline> input() {
-    if (source instanceof Aggregated groups) {
-      return Optional.of(groups.input());
-    }
-    return source instanceof Sorted sorted ? Optional.of(sorted.input()) : Optional.empty();
+    return source instanceof Buffered buffered ? Optional.of(buffered.input()) : Optional.empty();
   }
 
   /** Returns all scans on which the rows depend. */
@@ -235,7 +254,7 @@ public record Pipeline(Source source, List<Step> steps) {
     PlanStep last = steps.get(steps.size() - 1).operator();
     return input.acceptsJoins()
         && (last.isStreaming()
-            || (last instanceof PlanStep.TopN
+            || (last instanceof PlanStep.TopRows
                 ? input.options().pushLimit()
                 : input.options().pushAggregates()));
   }

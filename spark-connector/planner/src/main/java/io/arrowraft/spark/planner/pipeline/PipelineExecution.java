@@ -7,10 +7,11 @@ import io.arrowraft.coprocessor.engine.expression.ExpressionCompiler;
 import io.arrowraft.coprocessor.engine.join.BuildRowsCodec;
 import io.arrowraft.coprocessor.engine.join.JoinTable;
 import io.arrowraft.coprocessor.engine.memory.MemoryBudget;
-import io.arrowraft.coprocessor.engine.operator.RowOrder;
+import io.arrowraft.coprocessor.engine.sort.SortedRows;
 import io.arrowraft.coprocessor.engine.source.BatchReader;
 import io.arrowraft.coprocessor.engine.vector.BufferedRows;
 import io.arrowraft.coprocessor.engine.vector.RowBatch;
+import io.arrowraft.coprocessor.engine.window.WindowReader;
 import io.arrowraft.coprocessor.plan.BuildSide;
 import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanStep;
@@ -218,6 +219,7 @@ final class PipelineExecution implements AutoCloseable {
   private boolean hasSerialSource() {
     return bufferedProbe == null
         && !(pipeline.source() instanceof Pipeline.Scan
+            || pipeline.source() instanceof Pipeline.Windowed
             || pipeline.source() instanceof Pipeline.Aggregated);
   }
 
@@ -238,6 +240,9 @@ final class PipelineExecution implements AutoCloseable {
       return openHostRows(hosted);
     } else if (source instanceof Pipeline.Sorted sorted) {
       return sort(sorted);
+    } else if (source instanceof Pipeline.Windowed windowed) {
+      return new WindowReader(
+          windowed.window(), buffer(windowed.input()), memory, new HostTasks(run));
     }
     return aggregate((Pipeline.Aggregated) source);
   }
@@ -250,10 +255,15 @@ final class PipelineExecution implements AutoCloseable {
   }
 
   private BatchReader sort(Pipeline.Sorted sorted) {
-    BufferedRows rows = new BufferedRows(sorted.types(), memory);
-    drain(sorted.input(), rows::append);
-    int[] order = RowOrder.of(rows, sorted.keys(), memory, meter);
-    return BatchReader.of(rows, position -> order[position]);
+    BufferedRows rows = buffer(sorted.input());
+    SortedRows order = new SortedRows(sorted.keys(), rows, memory, new HostTasks(run));
+    return BatchReader.of(rows, order::row);
+  }
+
+  private BufferedRows buffer(Pipeline input) {
+    BufferedRows rows = new BufferedRows(input.types(), memory);
+    drain(input, rows::append);
+    return rows;
   }
 
   private BatchReader aggregate(Pipeline.Aggregated groups) {

@@ -52,11 +52,9 @@ record PipelinePrinter(
     if (source instanceof Pipeline.HostRows host) {
       return hostPlans.apply(host.plan());
     }
-    if (source instanceof Pipeline.Sorted sorted) {
-      return tree(actual.annotate(sorted, "Vectorized " + sorted.text()), lines(sorted.input()));
-    }
-    Pipeline.Aggregated groups = (Pipeline.Aggregated) source;
-    return tree(actual.annotate(groups, "Vectorized " + groups.text()), lines(groups.input()));
+    Pipeline.Buffered buffered = (Pipeline.Buffered) source;
+    return tree(
+        actual.annotate(buffered, "Vectorized " + buffered.text()), lines(buffered.input()));
   }
 
   private String stepLine(Pipeline pipeline, Pipeline.Step step) {

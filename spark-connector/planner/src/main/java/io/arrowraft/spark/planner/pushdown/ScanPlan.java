@@ -58,23 +58,44 @@ public final class ScanPlan {
     ScanPlan scan = new ScanPlan(schema, needed);
     Plan plan = scan.filtered(conditions);
     if (!order.keys().isEmpty()) {
-      plan = plan.then(scan.first(order, limit.orElseThrow()));
+      plan = plan.then(new PlanStep.TopN(scan.renumberKeys(order.keys()), limit.orElseThrow()));
     }
-    if (!outputs.stream().allMatch(ScanPlan::isReference)
-        || !outputs.stream().map(scan::column).toList().equals(plan.scan().columns())) {
-      plan = plan.then(new PlanStep.Projection(outputs.stream().map(scan::renumber).toList()));
-    }
+    plan = scan.projected(plan, outputs);
     return limit.isPresent() && order.keys().isEmpty()
         ? plan.then(new PlanStep.Limit(limit.getAsInt()))
         : plan;
   }
 
-  private PlanStep first(TikvOrder order, int count) {
-    List<SortKey> keys =
-        order.keys().stream()
-            .map(key -> new SortKey(renumber(key.expression()), key.descending(), key.nullsFirst()))
-            .toList();
-    return new PlanStep.TopN(keys, count);
+  /** Returns a plan that outputs columns of the top rows of each partition. */
+  public static Plan partitionTopN(
+      TableSchema schema,
+      List<Expression> outputs,
+      List<Expression> conditions,
+      PlanStep.PartitionTopN topN) {
+    List<Expression> needed = new ArrayList<>(outputs);
+    needed.addAll(conditions);
+    needed.addAll(topN.keyExpressions());
+    ScanPlan scan = new ScanPlan(schema, needed);
+    PlanStep step =
+        new PlanStep.PartitionTopN(
+            topN.function(),
+            topN.partitionBy().stream().map(scan::renumber).toList(),
+            scan.renumberKeys(topN.orderBy()),
+            topN.rankMax());
+    return scan.projected(scan.filtered(conditions).then(step), outputs);
+  }
+
+  private Plan projected(Plan plan, List<Expression> outputs) {
+    boolean outputsScannedColumns =
+        outputs.stream().allMatch(ScanPlan::isReference)
+            && outputs.stream().map(this::column).toList().equals(plan.scan().columns());
+    return outputsScannedColumns
+        ? plan
+        : plan.then(new PlanStep.Projection(outputs.stream().map(this::renumber).toList()));
+  }
+
+  private List<SortKey> renumberKeys(List<SortKey> keys) {
+    return keys.stream().map(key -> key.withExpression(renumber(key.expression()))).toList();
   }
 
   /** Returns a plan that computes a partial aggregation. */

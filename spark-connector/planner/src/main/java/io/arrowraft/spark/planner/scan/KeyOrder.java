@@ -52,7 +52,7 @@ final class KeyOrder {
   /** Returns the order of the rows within each task. */
   static SortOrder[] of(ScanSpec spec) {
     boolean topN = !spec.order().keys().isEmpty() && spec.offset().isEmpty();
-    if (topN || spec.aggregates().isPresent()) {
+    if (topN || spec.partitionTopN().isPresent() || spec.aggregates().isPresent()) {
       return new SortOrder[0];
     }
     return positions(spec.schema()).stream()

@@ -3,6 +3,7 @@ package io.arrowraft.spark.planner.scan;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.GroupFilter;
+import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.spark.planner.options.ConnectorOption;
 import io.arrowraft.spark.planner.options.IndexChoice;
 import io.arrowraft.spark.planner.options.TikvReadOptions;
@@ -195,6 +196,17 @@ public final class ScanRewrite {
   public void topN(TikvOrder order, int rows) {
     requireOption(options().pushLimit(), ConnectorOption.PUSH_LIMIT);
     push(spec.withTopN(order, rows));
+  }
+
+  /** Pushes a limit on ranks, after which each region returns the first rows of each partition. */
+  public void partitionTopN(PlanStep.PartitionTopN topN) {
+    requireOption(options().pushLimit(), ConnectorOption.PUSH_LIMIT);
+    push(spec.withPartitionTopN(Optional.of(topN)));
+  }
+
+  /** Returns whether the scan has received a {@link #partitionTopN}. */
+  public boolean hasPartitionTopN() {
+    return spec.partitionTopN().isPresent();
   }
 
   /** Prunes the output to the columns at these indexes, which must be ascending. */

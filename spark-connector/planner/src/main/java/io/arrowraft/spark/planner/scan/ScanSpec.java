@@ -60,6 +60,7 @@ import org.slf4j.LoggerFactory;
  * @param limit maximum number of rows that each region returns
  * @param offset if present, a single task reads in key order and returns exactly the rows from this
  *     offset up to the limit
+ * @param partitionTopN a limit for each partition of a window, over the table's columns
  * @param joinKeys empty until the query runs
  * @param steps the steps of a pipeline that follow the scan in the stores; empty until the query
  *     runs. Their build sides have no rows, and {@link #readSchema} does not reflect them
@@ -78,6 +79,7 @@ record ScanSpec(
     TikvOrder order,
     OptionalInt limit,
     OptionalInt offset,
+    Optional<PlanStep.PartitionTopN> partitionTopN,
     Optional<TikvSample> sample,
     List<JoinKeys> joinKeys,
     List<PlanStep> steps,
@@ -108,6 +110,7 @@ record ScanSpec(
         TikvOrder.NONE,
         OptionalInt.empty(),
         OptionalInt.empty(),
+        Optional.empty(),
         Optional.empty(),
         List.of(),
         List.of(),
@@ -163,7 +166,7 @@ record ScanSpec(
    * different rows.
    */
   boolean hasLimitOrOffset() {
-    return limit.isPresent() || offset.isPresent();
+    return limit.isPresent() || offset.isPresent() || partitionTopN.isPresent();
   }
 
   /** Returns the table position of the output column at an index, if it is a plain table column. */
@@ -265,15 +268,7 @@ record ScanSpec(
     Plan plan =
         aggregates.isPresent()
             ? ScanPlan.aggregation(schema, aggregates.get(), having, conditions())
-            : ScanPlan.columns(
-                schema,
-                Stream.concat(
-                        NestedColumns.outputs(mapping(), outputs, pruned).stream(),
-                        extracted.stream())
-                    .toList(),
-                conditions(),
-                offset.isPresent() ? TikvOrder.NONE : order,
-                limit);
+            : planOfRows();
     for (PlanStep step : steps) {
       plan = plan.then(step);
     }
@@ -283,6 +278,15 @@ record ScanSpec(
         .withOnlyIfCheap(onlyIfCheap)
         .withAnsi(session.ansi())
         .withRowsOnly(!options.columnar());
+  }
+
+  private Plan planOfRows() {
+    List<Expression> columns = new ArrayList<>(NestedColumns.outputs(mapping(), outputs, pruned));
+    columns.addAll(extracted);
+    return partitionTopN.isPresent()
+        ? ScanPlan.partitionTopN(schema, columns, conditions(), partitionTopN.get())
+        : ScanPlan.columns(
+            schema, columns, conditions(), offset.isPresent() ? TikvOrder.NONE : order, limit);
   }
 
   List<KeyRange> ranges() {
@@ -322,6 +326,17 @@ record ScanSpec(
         .toList();
   }
 
+  List<String> aggregatedColumns() {
+    List<String> names = schema.columns().stream().map(Column::name).toList();
+    return aggregates.stream()
+        .flatMap(
+            pushed ->
+                Stream.concat(
+                    pushed.groupBy().stream().map(key -> PlanPrinter.print(key, names)),
+                    pushed.aggregates().stream().map(call -> PlanPrinter.print(call, names))))
+        .toList();
+  }
+
   /** Describes the scan in one line, for EXPLAIN. */
   String describe() {
     StringBuilder text = new StringBuilder("tikv ").append(schema.tableName());
@@ -336,13 +351,18 @@ record ScanSpec(
     having.ifPresent(
         filter ->
             text.append(", pushed having=")
-                .append(PlanPrinter.print(filter.condition(), List.of(readSchema().fieldNames()))));
+                .append(PlanPrinter.print(filter.condition(), aggregatedColumns())));
     aligned.ifPresent(ranges -> text.append(", aligned key ranges=").append(ranges.count()));
     if (!order.keys().isEmpty()) {
       text.append(", pushed order=").append(order.text());
     }
     limit.ifPresent(rows -> text.append(", pushed limit=").append(rows));
     offset.ifPresent(rows -> text.append(", pushed offset=").append(rows));
+    partitionTopN.ifPresent(
+        topN ->
+            text.append(", pushed rank limit=[")
+                .append(PlanPrinter.print(topN, names))
+                .append(']'));
     sample.ifPresent(drawn -> text.append(", pushed sample=").append(drawn.text()));
     return text.toString();
   }

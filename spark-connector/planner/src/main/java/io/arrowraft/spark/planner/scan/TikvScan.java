@@ -167,6 +167,13 @@ public final class TikvScan
     return !rowLevel && batch.spec().aligned().isEmpty();
   }
 
+  /**
+   * Returns the SQL of each output column of a pushed aggregation, or an empty list without one.
+   */
+  public List<String> aggregatedColumns() {
+    return batch.spec().aggregatedColumns();
+  }
+
   public TableMapping mapping() {
     return batch.spec().mapping();
   }

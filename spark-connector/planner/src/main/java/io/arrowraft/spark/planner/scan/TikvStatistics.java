@@ -1,6 +1,7 @@
 package io.arrowraft.spark.planner.scan;
 
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.spark.planner.access.FilteredRows;
 import io.arrowraft.spark.planner.pushdown.ValueRanges;
 import io.arrowraft.spark.planner.statistics.ColumnDistribution;
@@ -112,15 +113,31 @@ record TikvStatistics(
    */
   static long rowsSent(ScanSpec spec, FilteredRows filtered, int regions, long unknownValues) {
     long rows = filtered.size().rows();
+    if (spec.partitionTopN().isPresent()) {
+      // Unlike groups, partitions without statistics are assumed to be many, such as customers.
+      PlanStep.PartitionTopN topN = spec.partitionTopN().get();
+      long partitions = groupsSent(topN.partitionBy(), spec, filtered, regions, Long.MAX_VALUE);
+      return (long) Math.min((double) rows, (double) partitions * topN.rankMax());
+    }
     if (spec.aggregates().isEmpty()) {
       return spec.limit().isPresent()
           ? Math.min(rows, (long) spec.limit().getAsInt() * regions)
           : rows;
     }
+    return groupsSent(spec.aggregates().get().groupBy(), spec, filtered, regions, unknownValues);
+  }
+
+  private static long groupsSent(
+      List<Expression> keys,
+      ScanSpec spec,
+      FilteredRows filtered,
+      int regions,
+      long unknownValues) {
+    long rows = filtered.size().rows();
     List<Column> columns = spec.schema().columns();
     double groups = regions;
     boolean guessed = false;
-    for (Expression key : spec.aggregates().get().groupBy()) {
+    for (Expression key : keys) {
       Optional<ColumnStatistics> known =
           key instanceof Expression.ColumnReference column && column.index() < columns.size()
               ? of(columns.get(column.index()), spec, filtered)

@@ -3,6 +3,7 @@ package io.arrowraft.sql.bind.mysql;
 import static io.arrowraft.spark.planner.catalyst.Trees.list;
 import static io.arrowraft.spark.planner.catalyst.Trees.seq;
 
+import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.plan.PlanTrees;
 import java.util.List;
@@ -13,7 +14,6 @@ import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
-import org.apache.spark.sql.catalyst.expressions.WindowExpression;
 import org.apache.spark.sql.catalyst.expressions.WindowFrame;
 import org.apache.spark.sql.catalyst.expressions.WindowFunction;
 import org.apache.spark.sql.catalyst.expressions.WindowSpecDefinition;
@@ -29,7 +29,7 @@ import scala.Option;
 
 /** Adds computed columns to the rows of a plan, for an operator that needs them as attributes. */
 final class Projection {
-  private static final int NAME_LENGTH_MAX = 64;
+  private static final int NAME_LENGTH_MAX = 160;
 
   private final LogicalPlan input;
   private final ComputedColumns added = new ComputedColumns();
@@ -45,11 +45,7 @@ final class Projection {
 
   /** Returns the name under which {@code EXPLAIN} shows a computed column. */
   static String nameOf(Expression value) {
-    String text =
-        value.children().size() == 2 && value instanceof WindowExpression window
-            ? window.windowFunction().sql()
-            : value.sql();
-    String plain = text.replace("`", "");
+    String plain = Trees.sql(value);
     return plain.substring(0, Math.min(plain.length(), NAME_LENGTH_MAX));
   }
 

@@ -84,7 +84,7 @@ final class OperatorCompiler {
   private OperatorCompiler(
       LogicalPlan plan, ExternalLeaves external, StoredSizes sizes, OperatorCompiler outer) {
 
-    this.run = new QueryRun(outer == null ? null : outer.run);
+    this.run = new QueryRun(plan, outer == null ? null : outer.run);
     this.binder = new CatalystBinder(run, this::subquery, this::perRow);
     this.operators = new RowOperators(binder);
     this.propagation = new HintPropagation(operators::count);

@@ -12,6 +12,7 @@ import io.arrowraft.spark.planner.workarounds.FilterOrderRule;
 import io.arrowraft.spark.planner.workarounds.MistranslationRule;
 import io.arrowraft.sql.expression.limit.LikeRules;
 import io.arrowraft.sql.optimize.FixedPointOptimizer;
+import io.arrowraft.sql.plan.ColumnLabels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,9 @@ import org.apache.spark.sql.catalyst.optimizer.CollapseProject$;
 import org.apache.spark.sql.catalyst.optimizer.ColumnPruning$;
 import org.apache.spark.sql.catalyst.optimizer.ConstantFolding$;
 import org.apache.spark.sql.catalyst.optimizer.EliminateLimits$;
+import org.apache.spark.sql.catalyst.optimizer.InferWindowGroupLimit$;
 import org.apache.spark.sql.catalyst.optimizer.LikeSimplification$;
+import org.apache.spark.sql.catalyst.optimizer.LimitPushDownThroughWindow$;
 import org.apache.spark.sql.catalyst.optimizer.NullPropagation$;
 import org.apache.spark.sql.catalyst.optimizer.PruneFilters$;
 import org.apache.spark.sql.catalyst.optimizer.PushDownPredicates$;
@@ -78,6 +81,14 @@ record PushedPlan(LogicalPlan plan) {
           RemoveNoopOperators$.MODULE$);
 
   /**
+   * For {@code ROW_NUMBER() OVER (ORDER BY total) <= 10}, Catalyst infers a plain limit, which this
+   * turns into a top-N below the window.
+   */
+  private static final List<Rule<LogicalPlan>> BELOW_WINDOWS =
+      List.of(
+          LimitPushDownThroughWindow$.MODULE$, EliminateLimits$.MODULE$, ConstantFolding$.MODULE$);
+
+  /**
    * Pushes operations into scans. The connector's {@code ChunkHeaderAggregateRule} is not needed:
    * it only saves a Spark job, and the stores use chunk headers for any scan.
    */
@@ -90,7 +101,8 @@ record PushedPlan(LogicalPlan plan) {
    * @param optimized an optimized plan with literals and connector tables
    */
   static PushedPlan of(LogicalPlan optimized) {
-    return new PushedPlan(PipelinePlanner.vectorize(repeat(INTO_SCANS, withScans(optimized))));
+    LogicalPlan pushed = repeat(INTO_SCANS, withScans(optimized));
+    return new PushedPlan(PipelinePlanner.vectorize(ColumnLabels.applyTo(pushed)));
   }
 
   private static LogicalPlan withScans(LogicalPlan plan) {
@@ -105,6 +117,9 @@ record PushedPlan(LogicalPlan plan) {
     LogicalPlan simplified = RewriteDistinctAggregates.apply(repeat(WITH_VALUES, inner));
     if (simplified.containsPattern(TreePattern.JOIN())) {
       simplified = repeat(INTO_JOINS, simplified);
+    }
+    if (simplified.containsPattern(TreePattern.WINDOW())) {
+      simplified = repeat(BELOW_WINDOWS, InferWindowGroupLimit$.MODULE$.apply(simplified));
     }
     // Without these workarounds, Spark's pushdown of filters could change the result.
     LogicalPlan guarded = new FilterOrderRule().apply(new MistranslationRule().apply(simplified));

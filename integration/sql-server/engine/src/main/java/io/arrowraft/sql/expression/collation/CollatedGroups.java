@@ -73,7 +73,7 @@ final class CollatedGroups {
   }
 
   static NamedExpression named(Expression value) {
-    return value instanceof Attribute column ? column : alias(value, value.prettyName());
+    return value instanceof Attribute column ? column : alias(value, Trees.sql(value));
   }
 
   private static Alias alias(Expression value, String name) {
@@ -139,7 +139,7 @@ final class CollatedGroups {
             new WindowExpression(
                 new Min(value).toAggregateExpression(),
                 new WindowSpecDefinition(seq(partition), seq(List.of()), whole)),
-            "distinct");
+            Trees.sql(value));
     input =
         new Window(seq(List.of(smallest)), seq(partition), seq(List.of()), input, Option.empty());
     return call.transformDown(

@@ -80,7 +80,7 @@ class CollationsTest {
 
     assertThat(sql.rows(grouped)).containsExactly("X|2");
     assertThat(plan(grouped))
-        .contains("FOLD(b", "SORT_KEY(a", "COUNT(*)")
+        .contains("(b COLLATE", "(a COLLATE", "COUNT(*)")
         .doesNotContain("not pushed");
     assertThat(plan("SELECT id FROM t ORDER BY b LIMIT 2")).contains("pushed order");
   }
@@ -98,7 +98,7 @@ class CollationsTest {
             "SELECT coalesce(a, 'none') b, count(*) FROM t GROUP BY b HAVING count(*) > 1",
             "SELECT u.a, count(*) FROM t JOIN t u ON t.id = u.id GROUP BY u.a HAVING count(*) > 1")) {
       assertThat(sql.rows(query)).as(query).containsExactly("X|3");
-      assertThat(plan(query)).contains("COUNT(*)").doesNotContainIgnoringCase("MIN(", "SORT_KEY(");
+      assertThat(plan(query)).contains("COUNT(*)").doesNotContainIgnoringCase("MIN(", " COLLATE ");
     }
   }
 

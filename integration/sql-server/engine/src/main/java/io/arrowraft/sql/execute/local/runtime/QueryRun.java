@@ -3,8 +3,8 @@ package io.arrowraft.sql.execute.local.runtime;
 import io.arrowraft.coprocessor.engine.QueryProfile;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.kv.txn.TransactionalReader;
-import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.sql.expression.limit.ValueBudget;
+import io.arrowraft.sql.plan.ColumnLabels;
 import io.arrowraft.sql.plan.ParameterSlot;
 import io.arrowraft.sql.session.StatementContext;
 import io.arrowraft.table.TableName;
@@ -18,8 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.Literal;
-import org.apache.spark.sql.catalyst.expressions.ScalarSubquery;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 
 /** The state that all operators of a tree share during one execution. */
 public final class QueryRun {
@@ -36,6 +35,7 @@ public final class QueryRun {
   /** The run for whose rows this one executes a subquery; otherwise null. */
   private final QueryRun outer;
 
+  private final LogicalPlan plan;
   private final Map<Long, Object> outerValues = new HashMap<>();
   private StatementContext context;
   private QueryProfile profile;
@@ -43,6 +43,7 @@ public final class QueryRun {
   private boolean readsLatest;
   private TransactionalReader reader;
   private ValueBudget values;
+  private ColumnLabels labels;
   private long usedBytes;
   private long reservedBytes;
   private long rowsRead;
@@ -50,7 +51,8 @@ public final class QueryRun {
   private long assumedRangeRows;
 
   /** Creates the state of a query, or of a subquery that runs for each row of {@code outer}. */
-  public QueryRun(QueryRun outer) {
+  public QueryRun(LogicalPlan plan, QueryRun outer) {
+    this.plan = plan;
     this.outer = outer;
   }
 
@@ -124,6 +126,7 @@ public final class QueryRun {
       skippedRows.clear();
       context = null;
       parameters = null;
+      labels = null;
     }
   }
 
@@ -231,17 +234,11 @@ public final class QueryRun {
 
   /** Formats expressions for {@code EXPLAIN}, with the values of their parameters. */
   public String sql(List<? extends Expression> expressions) {
-    return expressions.stream()
-        .map(each -> Trees.sql(each.transformUp(Trees.everywhere(this::displayed))))
-        .collect(Collectors.joining(", "));
-  }
-
-  private Expression displayed(Expression node) {
-    if (node instanceof ParameterSlot parameter) {
-      return new Literal(parameters[parameter.slot()], node.dataType());
+    if (labels == null) {
+      labels = new ColumnLabels(ParameterSlot.bind(plan, parameters));
     }
-    return node instanceof ScalarSubquery
-        ? Trees.attribute("subquery", node.dataType(), true)
-        : node;
+    return expressions.stream()
+        .map(each -> labels.sql(ParameterSlot.bind(each, parameters)))
+        .collect(Collectors.joining(", "));
   }
 }
