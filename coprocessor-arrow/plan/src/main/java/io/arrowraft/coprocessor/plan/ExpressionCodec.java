@@ -203,6 +203,10 @@ final class ExpressionCodec {
   }
 
   private static Variant decodeVariant(VariantLiteral literal) {
+    if (literal.getMetadata().size() + literal.getValue().size() > PlanCodec.VARIANT_BYTES_MAX) {
+      throw new PlanException(
+          Code.MALFORMED, "A variant literal exceeds " + PlanCodec.VARIANT_BYTES_MAX + " bytes");
+    }
     try {
       return Variant.of(literal.getMetadata().toByteArray(), literal.getValue().toByteArray());
     } catch (ValueException invalid) {

@@ -23,6 +23,12 @@ public final class PlanCodec {
   public static final int PLAN_BYTES_MAX = 4 << 20;
 
   /**
+   * Maximum size of a VARIANT constant. Many objects can share long names, so validating or
+   * searching a variant can take time that is quadratic in its size.
+   */
+  public static final int VARIANT_BYTES_MAX = 64 << 10;
+
+  /**
    * Estimated heap size of one decoded field: its protobuf message, its plan node and their lists.
    */
   private static final long FIELD_HEAP_BYTES = 96;

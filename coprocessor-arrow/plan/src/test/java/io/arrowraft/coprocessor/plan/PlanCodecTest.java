@@ -13,6 +13,7 @@ import io.arrowraft.function.time.Zone;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.ColumnSource;
 import io.arrowraft.table.DataType;
+import io.arrowraft.table.Variant;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +43,15 @@ class PlanCodecTest {
             Literal.of("Europe/Berlin"));
     String zone = ExpressionCodec.encode(local).getCall().getArguments(1).getLiteral().getText();
     assertThat(zone).isEqualTo(Zone.withRules("Europe/Berlin")).hasSizeGreaterThan(100);
+  }
+
+  @Test
+  void rejectsALargeVariantConstant() {
+    Variant large = Variant.parseJson('"' + "a".repeat(PlanCodec.VARIANT_BYTES_MAX) + '"');
+    var encoded = ExpressionCodec.encode(Literal.of(DataType.VARIANT, large));
+    assertThatThrownBy(() -> ExpressionCodec.decode(encoded))
+        .isInstanceOf(PlanException.class)
+        .hasMessageContaining("variant literal exceeds");
   }
 
   /** Returns a plan similar to TPC-H Q6, followed by a top-N and a limit. */

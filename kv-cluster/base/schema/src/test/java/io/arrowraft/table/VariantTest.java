@@ -137,4 +137,15 @@ class VariantTest {
         .isInstanceOf(ValueException.class)
         .hasMessageStartingWith("The variant is malformed");
   }
+
+  @Test
+  void rejectsNamesThatShareBytes() {
+    // The offsets 0, 2, 0, 1 make name 0 "ab" and name 2 "a". The object has these two members.
+    byte[] metadata = {1, 3, 0, 2, 0, 1, 'a', 'b'};
+    byte[] object = {2, 2, 2, 0, 0, 1, 2, 0, 0};
+
+    assertThatThrownBy(() -> Variant.of(metadata, object)).hasMessageContaining("negative length");
+    assertThatThrownBy(() -> Variant.wrap(metadata, object).reader().name(0, 0))
+        .hasMessageContaining("negative length");
+  }
 }

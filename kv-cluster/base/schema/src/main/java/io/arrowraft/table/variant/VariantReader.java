@@ -260,6 +260,7 @@ public final class VariantReader {
   public String name(int at, int index) {
     int id = nameId(at, index);
     if (decodedNames == null) {
+      checkDictionary();
       decodedNames = new String[names];
     }
     if (decodedNames[id] == null) {
@@ -279,6 +280,13 @@ public final class VariantReader {
 
   int names() {
     return names;
+  }
+
+  /** Fails unless the offsets ascend: names that share bytes could expand to any size. */
+  void checkDictionary() {
+    for (int id = 0; id < names; id++) {
+      nameEnd(id);
+    }
   }
 
   byte[] nameBytes(int id) {

@@ -16,11 +16,12 @@ public final class VariantValidator {
 
   /** Throws {@link VariantException} unless the bytes are a variant that Spark can read. */
   public static void validate(byte[] metadata, byte[] value) {
-    new VariantValidator(VariantReader.of(metadata, value)).check(0, 1);
+    VariantReader reader = VariantReader.of(metadata, value);
+    reader.checkDictionary();
+    new VariantValidator(reader).check(0, 1);
   }
 
   private void check(int at, int depth) {
-
     switch (reader.kind(at)) {
       case OBJECT -> {
         checkNames(at);

@@ -1,6 +1,8 @@
 package io.arrowraft.spark.planner.optimizer;
 
 import io.arrowraft.coprocessor.plan.Expression;
+import io.arrowraft.coprocessor.plan.PlanCodec;
+import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import org.apache.spark.sql.catalyst.expressions.CaseWhen;
@@ -23,6 +25,9 @@ final class VariantNodes {
 
   private static Expression constant(Literal literal, CatalystExpressions translator) {
     if (literal.value() instanceof VariantVal variant) {
+      NotPushableException.unless(
+          variant.getMetadata().length + variant.getValue().length <= PlanCodec.VARIANT_BYTES_MAX,
+          "a JSON constant is too large");
       return Expression.Literal.of(
           DataType.VARIANT, Variant.wrap(variant.getMetadata(), variant.getValue()));
     } else if (literal.value() == null) {
