@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** MySQL's order and equality of JSON values, and the tests for containment. */
 public final class JsonComparisons {
@@ -185,14 +186,12 @@ public final class JsonComparisons {
                   right.has(member.getKey())
                       && compare(member.getValue(), right.get(member.getKey())) == 0);
     }
-    Set<String> elements =
-        JsonTrees.asArray(left)
-            .valueStream()
-            .map(JsonComparisons::canonical)
-            .collect(Collectors.toSet());
-    return JsonTrees.asArray(right)
-        .valueStream()
-        .map(JsonComparisons::canonical)
-        .anyMatch(elements::contains);
+    Set<String> elements = canonicalElements(left).collect(Collectors.toSet());
+    return canonicalElements(right).anyMatch(elements::contains);
+  }
+
+  private static Stream<String> canonicalElements(JsonNode node) {
+    return StreamSupport.stream(JsonTrees.asArray(node).spliterator(), /* parallel= */ false)
+        .map(JsonComparisons::canonical);
   }
 }

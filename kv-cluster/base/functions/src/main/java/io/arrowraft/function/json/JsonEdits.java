@@ -13,6 +13,7 @@ import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.Scalar;
 import io.arrowraft.table.Variant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,9 +145,10 @@ public final class JsonEdits {
     if (!(left instanceof ObjectNode object) || !right.isObject()) {
       return asArray(left).addAll(asArray(right));
     }
-    right.forEachEntry(
-        (name, value) ->
-            object.set(name, object.has(name) ? merged(object.get(name), value) : value));
+    for (Map.Entry<String, JsonNode> member : right.properties()) {
+      JsonNode own = object.get(member.getKey());
+      object.set(member.getKey(), own == null ? member.getValue() : merged(own, member.getValue()));
+    }
     return object;
   }
 
@@ -171,14 +173,14 @@ public final class JsonEdits {
       return patch;
     }
     ObjectNode object = target instanceof ObjectNode given ? given : NODES.objectNode();
-    patch.forEachEntry(
-        (name, value) -> {
-          if (value.isNull()) {
-            object.remove(name);
-          } else {
-            object.set(name, patched(object.path(name), value));
-          }
-        });
+    for (Map.Entry<String, JsonNode> member : patch.properties()) {
+      String name = member.getKey();
+      if (member.getValue().isNull()) {
+        object.remove(name);
+      } else {
+        object.set(name, patched(object.path(name), member.getValue()));
+      }
+    }
     return object;
   }
 }

@@ -100,7 +100,7 @@ final class JsonTrees {
       throw JsonConstructors.tooDeep();
     }
     int start = out.length();
-    List<String> names = node.propertyStream().map(Map.Entry::getKey).sorted().toList();
+    List<String> names = node.properties().stream().map(Map.Entry::getKey).sorted().toList();
     List<VariantWriter.Child> children = new ArrayList<>();
     for (int i = 0; i < node.size(); i++) {
       children.add(
@@ -112,7 +112,10 @@ final class JsonTrees {
 
   /** Returns the names of an object's members in MySQL's order, and none for any other node. */
   static List<String> names(JsonNode object) {
-    return object.propertyStream().map(Map.Entry::getKey).sorted(JsonPrinting.NAME_ORDER).toList();
+    return object.properties().stream()
+        .map(Map.Entry::getKey)
+        .sorted(JsonPrinting.NAME_ORDER)
+        .toList();
   }
 
   /** Returns an array itself, and wraps any other node in a new array. */
