@@ -101,6 +101,8 @@ final class MethodInvokers {
     List<@Nullable Object> values = new ArrayList<>(readers.length - first);
     for (int i = first; i < readers.length; i++) {
       values.add(readers[i].read(arguments));
+      // Callers account for prepared values afterwards, which is too late for thousands of them.
+      arguments.reserve(readers[i].retainedBytes());
     }
     return values;
   }

@@ -1,6 +1,7 @@
 package io.arrowraft.function;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.arrowraft.table.DataType;
@@ -10,6 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -90,6 +92,18 @@ class FunctionLibraryTest {
       }
     }
     assertThat(String.join("\n", problems.values())).isEmpty();
+  }
+
+  @Test
+  void reservesThePreparedValuesOfVariableArguments() {
+    List<DataType> types = new ArrayList<>(Collections.nCopies(200, DataType.STRING));
+    types.set(0, DataType.VARIANT);
+    Object[] values = Collections.nCopies(types.size(), Text.of("$" + ".a".repeat(900))).toArray();
+    values[0] = Variant.NULL;
+    ValueCall call = ValueCall.of("mysql.json_extract", CallSignature.of(types, DataType.VARIANT));
+
+    assertThatThrownBy(() -> call.evaluate(new Limits(), values))
+        .isInstanceOf(CancellationException.class);
   }
 
   private void call(LibraryFunction function, List<MethodParameter> declared, boolean extreme) {

@@ -33,6 +33,9 @@ public record JsonPath(List<Step> steps) implements Prepared {
   private static final Pattern IDENTIFIER =
       Pattern.compile("(?!\\d)[\\w$\\xC0-\\xD6\\xD8-\\xF6\\xF8-\\x{1FFF}\\x{3041}-\\x{D7FF}]++");
 
+  /** The heap bytes of a step, without the characters of its name. */
+  static final long STEP_BYTES = 72;
+
   /** A step from a value to its members or elements. */
   public sealed interface Step {}
 
@@ -114,6 +117,11 @@ public record JsonPath(List<Step> steps) implements Prepared {
     return EvaluationError.INVALID_JSON_PATH.exception(
         "'%s' is not a supported JSON path. Use the form $.name.\"other name\"[0].",
         path.excerpt());
+  }
+
+  @Override
+  public long retainedBytes() {
+    return STEP_BYTES * steps.size();
   }
 
   boolean hasWildcard() {

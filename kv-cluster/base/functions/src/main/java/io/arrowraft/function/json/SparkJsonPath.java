@@ -72,6 +72,11 @@ public record SparkJsonPath(String text, List<JsonPath.Step> steps) implements P
   }
 
   @Override
+  public long retainedBytes() {
+    return JsonPath.STEP_BYTES * steps.size();
+  }
+
+  @Override
   public String toString() {
     return text;
   }
