@@ -8,7 +8,7 @@ import io.arrowraft.sql.error.SqlError;
 import io.arrowraft.sql.expression.mysql.AggregateCalls;
 import io.arrowraft.sql.expression.mysql.EvaluationModes;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
-import io.arrowraft.sql.expression.mysql.SparkDateForms;
+import io.arrowraft.sql.expression.mysql.SparkFunctionForms;
 import io.arrowraft.sql.parser.MySqlParser;
 import io.arrowraft.sql.parser.text.SqlText;
 import io.arrowraft.sql.parser.tree.query.DataStatement;
@@ -175,7 +175,7 @@ public final class MySqlPlanner implements StatementPlanner {
       }
       return queries.optimize(
           PlanTrees.transformExpressions(
-              queries.bind(read.query(), Scope.EMPTY), SparkDateForms::rewrite));
+              queries.bind(read.query(), Scope.EMPTY), SparkFunctionForms::rewrite));
     };
   }
 

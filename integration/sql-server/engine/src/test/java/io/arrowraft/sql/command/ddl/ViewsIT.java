@@ -61,6 +61,22 @@ class ViewsIT {
   }
 
   @Test
+  void storesSparksFunctionsForThoseOfTheLibrary() {
+    try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      for (String call :
+          List.of(
+              "sign(sin(id) + cos(id) + tan(id))",
+              "CAST(radians(id) AS DECIMAL(9, 2))",
+              "right(s, id)")) {
+        sql.run("CREATE OR REPLACE VIEW v AS SELECT " + call + " AS c FROM t");
+        assertThat(spark.rows("SELECT * FROM v"))
+            .as(call)
+            .containsExactlyInAnyOrderElementsOf(sql.rows("SELECT * FROM v"));
+      }
+    }
+  }
+
+  @Test
   void keepsAQueryThatOnlyMySqlsDialectCanRead() {
     try (TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
       for (String query :

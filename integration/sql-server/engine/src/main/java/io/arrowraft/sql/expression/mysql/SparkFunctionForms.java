@@ -20,12 +20,13 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DateType;
 
 /**
- * Expresses MySQL's common date functions in Spark SQL, so that Spark applications can read the
- * views that use them. {@code MONTH(d)} becomes {@code IF(d = DATE '0000-01-01', 0, month(d))}. The
- * results differ only for a sum outside the years 0 to 9999, which Spark returns.
+ * Expresses MySQL's common functions in Spark SQL, so that Spark applications can read the views
+ * that use them. {@code MONTH(d)} becomes {@code IF(d = DATE '0000-01-01', 0, month(d))}. The
+ * results differ only for a sum outside the years 0 to 9999, which Spark returns, and in the last
+ * digit of a DOUBLE, which in Spark depends on the JVM.
  */
-public final class SparkDateForms {
-  private SparkDateForms() {}
+public final class SparkFunctionForms {
+  private SparkFunctionForms() {}
 
   /** Rewrites one node, whose children have been rewritten. */
   public static Expression rewrite(Expression node) {
@@ -54,7 +55,9 @@ public final class SparkDateForms {
               : new Add(nonZero(value), arguments.get(1));
       case "mysql.add_months" -> new Add(nonZero(value), arguments.get(1));
       case "mysql.negate_interval", "mysql.negate_months" -> new UnaryMinus(value);
-      case "mysql.seconds_interval" -> cast(value, type);
+      case "mysql.seconds_interval", "spark.cast" -> cast(value, type);
+      case "mysql.sin", "mysql.cos", "mysql.tan", "mysql.right" ->
+          spark(function.prettyName(), arguments);
       case "mysql.day_time_interval", "mysql.year_month_interval" -> {
         Expression oneUnit = function.withArguments(List.of(literal(1L), arguments.get(1)));
         yield cast(MySqlFunctions.resolve("INTERVAL", new Multiply(oneUnit, value)), type);
