@@ -36,13 +36,13 @@ import org.apache.spark.sql.types.IntegralType;
 import scala.Option;
 
 /** {@code CAST} and {@code CONVERT}. */
-public final class MySqlCasts {
+final class MySqlCasts {
   private static final Set<String> CHARACTER_SETS = Set.of("utf8", "utf8mb3", "utf8mb4");
 
   private MySqlCasts() {}
 
   /** Fails for a character set other than UTF-8, and for a size that no {@code DECIMAL} has. */
-  public static void requireSupported(CastType type) {
+  private static void requireSupported(CastType type) {
     if (type instanceof CastType.Char string) {
       String name = string.characterSet().orElse("utf8mb4");
       if (!CHARACTER_SETS.contains(name.toLowerCase(Locale.ROOT))) {
