@@ -195,7 +195,7 @@ class TikvCatalogTest extends JavaDataFrameSuiteBase {
       textBlock =
           """
           (a INT) USING parquet                            | 'parquet' is not supported. Specify USING tikv
-          (a STRING, CHECK (soundex(a) = 'A'))             | contains soundex(a), which not all writers
+          (a STRING, CHECK (soundex(a) = 'A'))             | contains SOUNDEX(a), which not all writers
           (a DATE, CHECK (a < current_date))               | which only a default may do
           (a INT, CHECK (try_add(a, 1) > 0))               | not all writers
           (a STRING DEFAULT current_user())                | not all writers
