@@ -101,7 +101,18 @@ class FunctionPushdownIT {
     checkPushed("SELECT id FROM t WHERE s + 1 > i");
   }
 
-  @ParameterizedTest
+  @Test
+void everyOperatorReportsItsWarnings() {
+ for (String query : List.of("SELECT s + 0 FROM t ORDER BY id", "SELECT id FROM t ORDER BY s + 0, id LIMIT 2", "SELECT id FROM t ORDER BY s + 0, id",
+   "SELECT id, MAX(CAST((s + 0 OR flag) AS BINARY)) FROM t GROUP BY id ORDER BY id",
+   "SELECT COUNT(*) FROM t GROUP BY s + 0 ORDER BY 1", "SELECT id FROM t GROUP BY id HAVING SUM(i) / SUM(flag) > 1",
+   "SELECT SUM(a.i / b.flag) FROM t a JOIN t b ON a.i = b.i", "SELECT a.id FROM t a JOIN t b ON a.i = b.i AND a.x / b.flag > 1")) {
+  assertThat(outcome("local", query).warnings()).as(query).isNotEmpty();
+  compareRoutes(query);
+ }
+}
+
+@ParameterizedTest
   @ValueSource(strings = {"local", "coprocessor"})
   void countsTheWarningsOfStoredAndUncommittedRows(String route) {
     try (TestSession own = SqlFixture.session()) {

@@ -1,5 +1,6 @@
 package io.arrowraft.spark.planner.optimizer;
 
+import org.apache.spark.sql.types.BinaryType;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.coprocessor.plan.VariantTargets;
@@ -313,7 +314,8 @@ public final class CatalystExpressions {
     for (int i = 0; i < children.size(); i++) {
       var child = children.get(i);
       TikvExpressions.type(child.dataType());
-      if (!(child instanceof Literal)) {
+      // A connector expression cannot contain a NULL of the type BINARY.
+if (!(child instanceof Literal constant) || (constant.value() == null && child.dataType() instanceof BinaryType)) {
         numbered.set(i, Trees.attribute(Integer.toString(i), child.dataType(), child.nullable()));
       }
     }
