@@ -54,7 +54,7 @@ final class CompleteGroupFilter {
     LongVector passes = (LongVector) condition.evaluate(groups);
     int count = 0;
     for (int row = 0; row < groups.count; row++) {
-      if (!complete[row] || passes.values[row] != 0 || passes.errorAt(row) != 0) {
+      if (!complete[row] || passes.values[row] != 0 || passes.hasErrorOrWarningAt(row)) {
         kept[count++] = row;
       }
     }

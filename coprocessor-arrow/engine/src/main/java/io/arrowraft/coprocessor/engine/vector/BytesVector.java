@@ -157,22 +157,6 @@ public final class BytesVector extends Vector {
     lengths[row] = before + length;
   }
 
-  /**
-   * Appends a code point in UTF-8 to a row's value, with the same restriction as {@link #append}.
-   */
-  public void appendCodePoint(int row, int point) {
-    int length = point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
-    reserveBytes(length);
-    if (lengths[row] == 0) {
-      starts[row] = own.position();
-    }
-    lengths[row] += length;
-    int shift = 6 * (length - 1);
-    own.put((byte) (length == 1 ? point : (0xF00 >> length) | (point >> shift)));
-    for (shift -= 6; shift >= 0; shift -= 6) {
-      own.put((byte) (0x80 | ((point >> shift) & 0x3F)));
-    }
-  }
 
   /** Sets a row to the low {@code length} bytes of a word, in big-endian order. */
   public void set(int row, long word, int length) {
@@ -199,14 +183,6 @@ public final class BytesVector extends Vector {
     own.put(bytes, from, length);
   }
 
-  /** Appends a byte to a row's value, with the same restriction as {@link #append}. */
-  public void appendByte(int row, int value) {
-    reserveBytes(1);
-    if (lengths[row]++ == 0) {
-      starts[row] = own.position();
-    }
-    own.put((byte) value);
-  }
 
   /** Ensures capacity for {@code length} more bytes of values. */
   public void reserveBytes(long length) {

@@ -232,6 +232,11 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     return hasErrors || hasWarnings;
   }
 
+  /** Returns whether a row has an error or a warning. */
+  public final boolean hasErrorOrWarningAt(int row) {
+    return errorAt(row) != 0 || (hasWarnings && warnings[row] != null);
+  }
+
   /** Returns the ordinal of the row's error plus one, or 0 if the row has no error. */
   public final int errorAt(int row) {
     return hasErrors ? errors[row] : 0;

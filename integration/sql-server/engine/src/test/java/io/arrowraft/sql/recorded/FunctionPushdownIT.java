@@ -102,17 +102,23 @@ class FunctionPushdownIT {
   }
 
   @Test
-void everyOperatorReportsItsWarnings() {
- for (String query : List.of("SELECT s + 0 FROM t ORDER BY id", "SELECT id FROM t ORDER BY s + 0, id LIMIT 2", "SELECT id FROM t ORDER BY s + 0, id",
-   "SELECT id, MAX(CAST((s + 0 OR flag) AS BINARY)) FROM t GROUP BY id ORDER BY id",
-   "SELECT COUNT(*) FROM t GROUP BY s + 0 ORDER BY 1", "SELECT id FROM t GROUP BY id HAVING SUM(i) / SUM(flag) > 1",
-   "SELECT SUM(a.i / b.flag) FROM t a JOIN t b ON a.i = b.i", "SELECT a.id FROM t a JOIN t b ON a.i = b.i AND a.x / b.flag > 1")) {
-  assertThat(outcome("local", query).warnings()).as(query).isNotEmpty();
-  compareRoutes(query);
- }
-}
+  void everyOperatorReportsItsWarnings() {
+    for (String query :
+        List.of(
+            "SELECT s + 0 FROM t ORDER BY id",
+            "SELECT id FROM t ORDER BY s + 0, id LIMIT 2",
+            "SELECT id FROM t ORDER BY s + 0, id",
+            "SELECT id, MAX(CAST((s + 0 OR flag) AS BINARY)) FROM t GROUP BY id ORDER BY id",
+            "SELECT COUNT(*) FROM t GROUP BY s + 0 ORDER BY 1",
+            "SELECT id FROM t GROUP BY id HAVING SUM(i) / SUM(flag) > 1",
+            "SELECT SUM(a.i / b.flag) FROM t a JOIN t b ON a.i = b.i",
+            "SELECT a.id FROM t a JOIN t b ON a.i = b.i AND a.x / b.flag > 1")) {
+      assertThat(outcome("local", query).warnings()).as(query).isNotEmpty();
+      compareRoutes(query);
+    }
+  }
 
-@ParameterizedTest
+  @ParameterizedTest
   @ValueSource(strings = {"local", "coprocessor"})
   void countsTheWarningsOfStoredAndUncommittedRows(String route) {
     try (TestSession own = SqlFixture.session()) {
@@ -160,7 +166,10 @@ void everyOperatorReportsItsWarnings() {
     return forms.get(random.nextInt(forms.size())).formatted(operands);
   }
 
-  /** The stores compute the argument of an aggregate, whereas the server computes a select list. */
+  /**
+   * The stores compute the argument of an aggregate, whereas the server computes a select list. The
+   * checksum gives all values one type.
+   */
   private static String aggregated(String expression) {
     return "SELECT id, MAX(CRC32(CAST((%s) AS BINARY))) FROM t GROUP BY id ORDER BY id"
         .formatted(expression);

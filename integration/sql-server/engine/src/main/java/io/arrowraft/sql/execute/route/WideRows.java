@@ -2,9 +2,9 @@ package io.arrowraft.sql.execute.route;
 
 import io.arrowraft.function.EvaluationException;
 import io.arrowraft.function.number.WideNumbers;
-import io.arrowraft.sql.expression.limit.SqlConditions;
 import io.arrowraft.sql.result.ResultColumn;
 import io.arrowraft.sql.result.RowStream;
+import io.arrowraft.sql.session.SqlErrors;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
@@ -44,7 +44,7 @@ public final class WideRows implements RowStream {
       return Decimal.apply(
           WideNumbers.exact(value.toJavaBigDecimal(), scale), DecimalType.MAX_PRECISION(), scale);
     } catch (EvaluationException tooLong) {
-      throw SqlConditions.of(tooLong);
+      throw SqlErrors.translate(tooLong);
     }
   }
 

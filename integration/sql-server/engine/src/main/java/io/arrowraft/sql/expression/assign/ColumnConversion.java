@@ -1,5 +1,6 @@
 package io.arrowraft.sql.expression.assign;
 
+import io.arrowraft.sql.session.SqlErrors;
 import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 
 import io.arrowraft.function.EvaluationException;
@@ -117,7 +118,7 @@ public final class ColumnConversion {
           ? operand
           : converter.convert(operand, adjustments);
     } catch (EvaluationException invalid) {
-      throw SqlConditions.of(invalid);
+      throw SqlErrors.translate(invalid);
     }
   }
 

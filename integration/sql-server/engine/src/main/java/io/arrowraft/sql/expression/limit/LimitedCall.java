@@ -6,6 +6,7 @@ import io.arrowraft.function.EvaluationException;
 import io.arrowraft.function.Warning;
 import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.sql.session.SqlErrors;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -63,7 +64,7 @@ public final class LimitedCall extends LibraryCall {
       share.set((double) (ValueSizes.of(result) + preparedBytes()));
       return result;
     } catch (EvaluationException failure) {
-      throw SqlConditions.of(failure);
+      throw SqlErrors.translate(failure);
     }
   }
 

@@ -11,6 +11,7 @@ import io.arrowraft.function.pattern.Regex;
 import io.arrowraft.function.pattern.RegexMatches;
 import io.arrowraft.function.text.TextBuilder;
 import io.arrowraft.sql.error.SqlError;
+import io.arrowraft.sql.session.SqlErrors;
 import io.arrowraft.table.DataType;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ final class PatternFunctions implements CallContext {
     try {
       return evaluate(textOf(arguments[0]), arguments);
     } catch (EvaluationException failure) {
-      throw SqlConditions.of(failure);
+      throw SqlErrors.translate(failure);
     }
   }
 
