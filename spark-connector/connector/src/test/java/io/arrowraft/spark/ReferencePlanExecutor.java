@@ -11,7 +11,7 @@ import io.arrowraft.coprocessor.plan.TableScan;
 import io.arrowraft.function.CallEnvironment;
 import io.arrowraft.function.CallSignature;
 import io.arrowraft.function.Text;
-import io.arrowraft.function.ValueCall;
+import io.arrowraft.function.value.ValueCall;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;

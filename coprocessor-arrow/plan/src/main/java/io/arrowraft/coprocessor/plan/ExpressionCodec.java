@@ -6,7 +6,7 @@ import io.arrowraft.coprocessor.plan.proto.Literal;
 import io.arrowraft.coprocessor.plan.proto.Type;
 import io.arrowraft.coprocessor.plan.proto.TypeKind;
 import io.arrowraft.coprocessor.plan.proto.VariantLiteral;
-import io.arrowraft.function.FunctionLibrary;
+import io.arrowraft.function.registry.FunctionLibrary;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;

@@ -1,10 +1,10 @@
 package io.arrowraft.coprocessor.plan;
 
 import io.arrowraft.function.CallSignature;
-import io.arrowraft.function.FunctionLibrary;
-import io.arrowraft.function.LibraryFunction;
 import io.arrowraft.function.RowFunction;
 import io.arrowraft.function.Text;
+import io.arrowraft.function.registry.FunctionLibrary;
+import io.arrowraft.function.registry.LibraryFunction;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.DataType;
 import java.util.List;

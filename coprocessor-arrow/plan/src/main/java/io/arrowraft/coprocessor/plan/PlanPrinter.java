@@ -1,6 +1,6 @@
 package io.arrowraft.coprocessor.plan;
 
-import io.arrowraft.function.LibraryFunction;
+import io.arrowraft.function.registry.LibraryFunction;
 import io.arrowraft.function.text.CollationFunctions;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.table.ColumnSource;

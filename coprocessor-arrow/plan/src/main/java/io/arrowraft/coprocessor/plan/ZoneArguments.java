@@ -1,6 +1,6 @@
 package io.arrowraft.coprocessor.plan;
 
-import io.arrowraft.function.LibraryFunction;
+import io.arrowraft.function.registry.LibraryFunction;
 import io.arrowraft.function.time.OptionalZone;
 import io.arrowraft.function.time.Zone;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The types and the constant arguments of a call.
  *
  * @param constants the value of each argument that is a literal other than NULL, in the
- *     representation of {@link ValueCall}
+ *     representation of {@code ValueCall}
  */
 public record CallSignature(
     List<DataType> argumentTypes, List<Optional<Object>> constants, DataType resultType) {

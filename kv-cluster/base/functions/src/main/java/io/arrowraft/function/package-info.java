@@ -1,5 +1,6 @@
 /**
- * Declares, finds and calls scalar functions. The subpackages contain the functions, by family.
+ * The types with which a scalar function is written. The package {@code registry} finds functions,
+ * {@code value} calls them on Java objects, and most other subpackages are families of functions.
  *
  * <ol>
  *   <li>A result depends only on the arguments. The time zone and the SQL mode are arguments, and

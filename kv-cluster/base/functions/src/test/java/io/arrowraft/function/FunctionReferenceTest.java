@@ -2,6 +2,8 @@ package io.arrowraft.function;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.arrowraft.function.registry.FunctionLibrary;
+import io.arrowraft.function.registry.LibraryFunction;
 import io.arrowraft.testkit.SourceTree;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -30,7 +32,7 @@ class FunctionReferenceTest {
 
   private static final Map<String, String> TITLES =
       Map.of(
-          "function",
+          "conditional",
           "Conditionals",
           "conversion",
           "Conversions",

@@ -1,5 +1,7 @@
 package io.arrowraft.function;
 
+import io.arrowraft.function.registry.FunctionLibrary;
+import io.arrowraft.function.value.ValueCall;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.arrowraft.function.text.CaseTable;
 import io.arrowraft.function.text.EnumMembers;
+import io.arrowraft.function.value.ValueCall;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

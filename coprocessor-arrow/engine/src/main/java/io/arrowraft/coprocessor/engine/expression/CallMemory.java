@@ -5,7 +5,7 @@ import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.function.CallEnvironment;
 import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.EvaluationException;
-import io.arrowraft.function.LibraryFunction;
+import io.arrowraft.function.registry.LibraryFunction;
 
 /** Accounts for the objects that one call of a library function allocates outside its vectors. */
 final class CallMemory {

@@ -157,7 +157,6 @@ public final class BytesVector extends Vector {
     lengths[row] = before + length;
   }
 
-
   /** Sets a row to the low {@code length} bytes of a word, in big-endian order. */
   public void set(int row, long word, int length) {
     reserveBytes(length);
@@ -182,7 +181,6 @@ public final class BytesVector extends Vector {
     lengths[row] = length;
     own.put(bytes, from, length);
   }
-
 
   /** Ensures capacity for {@code length} more bytes of values. */
   public void reserveBytes(long length) {

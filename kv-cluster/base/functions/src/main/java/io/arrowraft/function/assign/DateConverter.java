@@ -1,10 +1,10 @@
 package io.arrowraft.function.assign;
 
-import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.time.MySqlDateText;
 import io.arrowraft.function.time.MySqlDates;
 import io.arrowraft.function.time.Zone;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.table.ZeroDates;
 import java.math.BigDecimal;
 import java.time.DateTimeException;

@@ -1,7 +1,7 @@
 package io.arrowraft.function.assign;
 
-import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.MySqlTypeLimits;
 import io.arrowraft.table.collation.Collation;

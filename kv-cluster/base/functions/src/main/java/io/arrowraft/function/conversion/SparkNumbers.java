@@ -1,8 +1,8 @@
 package io.arrowraft.function.conversion;
 
-import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.table.DataType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

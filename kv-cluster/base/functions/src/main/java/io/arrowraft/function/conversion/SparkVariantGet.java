@@ -2,7 +2,6 @@ package io.arrowraft.function.conversion;
 
 import io.arrowraft.function.CallContext;
 import io.arrowraft.function.CallSignature;
-import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.EvaluationException;
 import io.arrowraft.function.RowFunction;
@@ -10,6 +9,7 @@ import io.arrowraft.function.Scalar;
 import io.arrowraft.function.Text;
 import io.arrowraft.function.Types;
 import io.arrowraft.function.time.DateCasts;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import io.arrowraft.table.error.ValueException;

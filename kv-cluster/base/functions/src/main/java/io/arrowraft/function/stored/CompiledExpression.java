@@ -1,9 +1,9 @@
 package io.arrowraft.function.stored;
 
-import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.EvaluationException;
 import io.arrowraft.function.assign.Adjustments;
 import io.arrowraft.function.assign.ValueConverter;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionBinder;

@@ -1,9 +1,9 @@
 package io.arrowraft.function.stored;
 
 import io.arrowraft.function.CallSignature;
-import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.Text;
 import io.arrowraft.function.conversion.SparkNumbers;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.ExpressionBinder;
 import io.arrowraft.table.ExpressionTypes;

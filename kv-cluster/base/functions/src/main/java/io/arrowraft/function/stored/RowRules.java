@@ -1,6 +1,6 @@
 package io.arrowraft.function.stored;
 
-import io.arrowraft.function.CanonicalValues;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnGenerator;
 import io.arrowraft.table.ExpressionBinder;

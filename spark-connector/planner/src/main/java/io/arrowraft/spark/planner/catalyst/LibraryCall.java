@@ -2,9 +2,9 @@ package io.arrowraft.spark.planner.catalyst;
 
 import io.arrowraft.function.CallEnvironment;
 import io.arrowraft.function.CallSignature;
-import io.arrowraft.function.FunctionLibrary;
-import io.arrowraft.function.LibraryFunction;
-import io.arrowraft.function.ValueCall;
+import io.arrowraft.function.registry.FunctionLibrary;
+import io.arrowraft.function.registry.LibraryFunction;
+import io.arrowraft.function.value.ValueCall;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;

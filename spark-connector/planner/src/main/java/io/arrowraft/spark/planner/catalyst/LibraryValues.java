@@ -2,7 +2,7 @@ package io.arrowraft.spark.planner.catalyst;
 
 import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.Text;
-import io.arrowraft.function.ValueCall;
+import io.arrowraft.function.value.ValueCall;
 import io.arrowraft.spark.planner.types.SparkTypes;
 import io.arrowraft.table.Variant;
 import java.math.BigDecimal;

@@ -1,6 +1,5 @@
 package io.arrowraft.spark.planner.optimizer;
 
-import org.apache.spark.sql.types.BinaryType;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.SortKey;
 import io.arrowraft.coprocessor.plan.VariantTargets;
@@ -46,6 +45,7 @@ import org.apache.spark.sql.catalyst.expressions.Subtract;
 import org.apache.spark.sql.catalyst.expressions.TaggingExpression;
 import org.apache.spark.sql.catalyst.expressions.TimeZoneAwareExpression;
 import org.apache.spark.sql.catalyst.util.V2ExpressionBuilder;
+import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.VariantType;
 import scala.Enumeration;
@@ -315,7 +315,8 @@ public final class CatalystExpressions {
       var child = children.get(i);
       TikvExpressions.type(child.dataType());
       // A connector expression cannot contain a NULL of the type BINARY.
-if (!(child instanceof Literal constant) || (constant.value() == null && child.dataType() instanceof BinaryType)) {
+      if (!(child instanceof Literal constant)
+          || (constant.value() == null && child.dataType() instanceof BinaryType)) {
         numbered.set(i, Trees.attribute(Integer.toString(i), child.dataType(), child.nullable()));
       }
     }

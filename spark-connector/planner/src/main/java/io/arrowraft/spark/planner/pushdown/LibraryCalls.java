@@ -2,7 +2,7 @@ package io.arrowraft.spark.planner.pushdown;
 
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.LibraryCallee;
-import io.arrowraft.function.FunctionLibrary;
+import io.arrowraft.function.registry.FunctionLibrary;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Locale;

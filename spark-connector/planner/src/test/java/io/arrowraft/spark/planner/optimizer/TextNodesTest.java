@@ -8,7 +8,7 @@ import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.function.CallEnvironment;
 import io.arrowraft.function.CallSignature;
 import io.arrowraft.function.Text;
-import io.arrowraft.function.ValueCall;
+import io.arrowraft.function.value.ValueCall;
 import io.arrowraft.keys.Bytes;
 import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;

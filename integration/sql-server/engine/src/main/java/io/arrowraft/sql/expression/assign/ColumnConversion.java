@@ -1,6 +1,5 @@
 package io.arrowraft.sql.expression.assign;
 
-import io.arrowraft.sql.session.SqlErrors;
 import static io.arrowraft.spark.planner.catalyst.Trees.everywhere;
 
 import io.arrowraft.function.EvaluationException;
@@ -11,10 +10,10 @@ import io.arrowraft.spark.planner.types.SparkValues;
 import io.arrowraft.sql.catalog.SqlTable;
 import io.arrowraft.sql.catalog.type.DeclaredType;
 import io.arrowraft.sql.expression.limit.ConstantCall;
-import io.arrowraft.sql.expression.limit.SqlConditions;
 import io.arrowraft.sql.expression.mysql.MySqlFunctions;
 import io.arrowraft.sql.expression.mysql.WideDecimals;
 import io.arrowraft.sql.session.SessionState;
+import io.arrowraft.sql.session.SqlErrors;
 import io.arrowraft.sql.session.SqlMode;
 import io.arrowraft.table.Column;
 import io.arrowraft.table.ColumnValue;

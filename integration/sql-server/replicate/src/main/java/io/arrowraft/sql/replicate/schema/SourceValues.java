@@ -1,7 +1,7 @@
 package io.arrowraft.sql.replicate.schema;
 
-import io.arrowraft.function.CanonicalValues;
 import io.arrowraft.function.number.MySqlDecimals;
+import io.arrowraft.function.value.CanonicalValues;
 import io.arrowraft.sql.binlog.json.BinaryJsonDecoder;
 import io.arrowraft.sql.catalog.metadata.SqlQuoting;
 import io.arrowraft.sql.catalog.type.DeclaredType;

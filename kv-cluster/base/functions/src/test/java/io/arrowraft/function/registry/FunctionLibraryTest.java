@@ -1,9 +1,16 @@
-package io.arrowraft.function;
+package io.arrowraft.function.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.arrowraft.function.CallContext;
+import io.arrowraft.function.CallEnvironment;
+import io.arrowraft.function.CallSignature;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.value.ValueCall;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.Variant;

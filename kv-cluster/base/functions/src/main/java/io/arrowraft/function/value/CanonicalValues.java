@@ -1,5 +1,8 @@
-package io.arrowraft.function;
+package io.arrowraft.function.value;
 
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.Text;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.IntervalType;
 import java.time.Instant;

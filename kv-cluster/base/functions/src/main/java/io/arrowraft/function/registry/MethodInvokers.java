@@ -1,9 +1,11 @@
-package io.arrowraft.function;
+package io.arrowraft.function.registry;
 
 import static java.lang.invoke.MethodType.methodType;
 
+import io.arrowraft.function.CallContext;
 import io.arrowraft.function.RowFunction.Arguments;
 import io.arrowraft.function.RowFunction.Result;
+import io.arrowraft.function.Scalar;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

@@ -1,5 +1,7 @@
-package io.arrowraft.function;
+package io.arrowraft.function.registry;
 
+import io.arrowraft.function.CallSignature;
+import io.arrowraft.function.Scalar;
 import io.arrowraft.table.DataType;
 import java.util.Collections;
 import java.util.Comparator;

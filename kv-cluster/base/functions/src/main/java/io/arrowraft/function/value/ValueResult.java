@@ -1,5 +1,10 @@
-package io.arrowraft.function;
+package io.arrowraft.function.value;
 
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.RowFunction;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.Types;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.DataType.Kind;
 import io.arrowraft.table.Variant;

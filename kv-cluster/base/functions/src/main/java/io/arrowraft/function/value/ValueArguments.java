@@ -1,5 +1,11 @@
-package io.arrowraft.function;
+package io.arrowraft.function.value;
 
+import io.arrowraft.function.CallEnvironment;
+import io.arrowraft.function.CallSignature;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.RowFunction;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.Warning;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.Variant;
 import java.math.BigDecimal;
@@ -114,7 +120,7 @@ final class ValueArguments implements RowFunction.Arguments {
 
   @Override
   public void warn(EvaluationError condition, String message) {
-    environment.warn(condition, Warning.truncated(message));
+    environment.warn(condition, new Warning(condition, message).message());
   }
 
   @Override

@@ -1,5 +1,8 @@
-package io.arrowraft.function;
+package io.arrowraft.function.conditional;
 
+import io.arrowraft.function.RowFunction;
+import io.arrowraft.function.Scalar;
+import io.arrowraft.function.Types;
 import io.arrowraft.table.DataType;
 import java.util.List;
 import java.util.Optional;

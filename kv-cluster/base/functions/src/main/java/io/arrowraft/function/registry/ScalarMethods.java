@@ -1,5 +1,6 @@
-package io.arrowraft.function;
+package io.arrowraft.function.registry;
 
+import io.arrowraft.function.Scalar;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -20,11 +21,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the methods with {@link Scalar} in the jar or directory that contains this package. */
+/** Finds the methods with {@link Scalar} in the jar or directory that contains this module. */
 final class ScalarMethods {
-  private static final String PACKAGE = ScalarMethods.class.getPackageName();
+  private static final String PACKAGE = Scalar.class.getPackageName();
 
-  /** The file of a top-level class, relative to this package. */
+  /** The file of a top-level class, relative to the root package. */
   private static final Pattern CLASS_FILE = Pattern.compile("([\\w/]+)\\.class");
 
   private ScalarMethods() {}
@@ -46,7 +47,7 @@ final class ScalarMethods {
   }
 
   private static List<Method> declaredBy(String className) throws ClassNotFoundException {
-    Class<?> owner = Class.forName(className, false, ScalarMethods.class.getClassLoader());
+    Class<?> owner = Class.forName(className, false, Scalar.class.getClassLoader());
     if (!Modifier.isPublic(owner.getModifiers())) {
       return List.of();
     }
@@ -57,7 +58,7 @@ final class ScalarMethods {
   }
 
   private static List<String> files() throws IOException, URISyntaxException {
-    URL ownFile = Objects.requireNonNull(ScalarMethods.class.getResource("ScalarMethods.class"));
+    URL ownFile = Objects.requireNonNull(Scalar.class.getResource("Scalar.class"));
     if (ownFile.openConnection() instanceof JarURLConnection connection) {
       return filesInJar(connection);
     }

@@ -1,5 +1,10 @@
-package io.arrowraft.function;
+package io.arrowraft.function.registry;
 
+import io.arrowraft.function.CallContext;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.Prepared;
+import io.arrowraft.function.Scalar;
+import io.arrowraft.function.Text;
 import io.arrowraft.table.DataType.Kind;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedParameterizedType;

@@ -1,5 +1,10 @@
-package io.arrowraft.function;
+package io.arrowraft.function.registry;
 
+import io.arrowraft.function.CallContext;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.Prepared;
+import io.arrowraft.function.RowFunction;
+import io.arrowraft.function.Text;
 import io.arrowraft.table.Variant;
 import java.util.Objects;
 import java.util.function.BiFunction;

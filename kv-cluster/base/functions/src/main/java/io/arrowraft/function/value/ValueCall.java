@@ -1,5 +1,12 @@
-package io.arrowraft.function;
+package io.arrowraft.function.value;
 
+import io.arrowraft.function.CallEnvironment;
+import io.arrowraft.function.CallSignature;
+import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.RowFunction;
+import io.arrowraft.function.Text;
+import io.arrowraft.function.registry.FunctionLibrary;
 import io.arrowraft.table.Variant;
 import org.jspecify.annotations.Nullable;
 

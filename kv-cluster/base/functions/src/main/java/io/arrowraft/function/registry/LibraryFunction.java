@@ -1,5 +1,11 @@
-package io.arrowraft.function;
+package io.arrowraft.function.registry;
 
+import io.arrowraft.function.CallSignature;
+import io.arrowraft.function.Prepared;
+import io.arrowraft.function.RowFunction;
+import io.arrowraft.function.Scalar;
+import io.arrowraft.function.SessionSetting;
+import io.arrowraft.function.Severity;
 import io.arrowraft.table.DataType;
 import java.lang.reflect.Method;
 import java.util.List;
