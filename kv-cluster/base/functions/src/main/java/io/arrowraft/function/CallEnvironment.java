@@ -35,6 +35,14 @@ public interface CallEnvironment {
   void charge(long steps);
 
   /**
+   * Like {@link #charge}, for bounded work that depends on what earlier rows left in a cache. A
+   * limit on steps must not count it, or it would accept a row only some of the time.
+   */
+  default void chargeCacheable(long steps) {
+    charge(steps);
+  }
+
+  /**
    * Reserves memory until the end of the row, before the function allocates more than {@link
    * #STRING_GROWTH} allows. Reservations add up. Throws an unchecked exception above the limit.
    */

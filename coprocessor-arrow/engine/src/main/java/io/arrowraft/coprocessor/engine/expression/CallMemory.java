@@ -38,7 +38,11 @@ final class CallMemory {
     rowBytes = 0;
   }
 
-  /** Reserves temporary memory. Exceeding the limit fails only the row, which might be unused. */
+  /**
+   * Reserves temporary memory. Exceeding the plan's fixed limit fails only the row, which might be
+   * unused. The exception of an exhausted memory account passes, so that a retry or another route
+   * can succeed.
+   */
   void reserve(long bytes) {
     if (bytes > CallEnvironment.RESERVED_BYTES_MAX - rowBytes) {
       throw tooLong(bytes);

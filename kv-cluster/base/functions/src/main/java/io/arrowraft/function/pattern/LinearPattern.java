@@ -149,7 +149,7 @@ final class LinearPattern {
   private Pattern program(CallContext context) {
     if (program == null || programVersion != alphabet.version()) {
       String regex = translation();
-      context.charge(regex.length() + OBJECT_BYTES * syntax.size());
+      context.chargeCacheable(regex.length() + OBJECT_BYTES * syntax.size());
       try {
         program = Pattern.compile(regex);
       } catch (StackOverflowError tooDeep) {
@@ -220,13 +220,14 @@ final class LinearPattern {
       if (from > symbols.length()) {
         return false;
       }
-      bounds = symbols.length() <= CACHED_LENGTH_MAX ? cachedMatch() : match();
+      bounds = symbols.isShort() ? cachedMatch() : match();
       boolean found = bounds.length > 0 && isMatchInJava();
       from = found ? Math.max(bounds[1], bounds[0] + 1) : Integer.MAX_VALUE;
       return found;
     }
 
     private int[] cachedMatch() {
+      symbols.chargeFrom(from);
       Input input = new Input(symbols.toString(), from, groups);
       int[] found = cache.get(input);
       if (found == null) {
@@ -296,9 +297,20 @@ final class LinearPattern {
       this.stepsPerRead = stepsPerRead;
     }
 
+    boolean isShort() {
+      return length <= CACHED_LENGTH_MAX;
+    }
+
+    /** Charges a search in a short text in advance, so that a cached match costs the same. */
+    void chargeFrom(int index) {
+      context.charge(stepsPerRead * (length - index));
+    }
+
     @Override
     public char charAt(int index) {
-      context.charge(stepsPerRead);
+      if (!isShort()) {
+        context.charge(stepsPerRead);
+      }
       return symbols[index];
     }
 

@@ -41,7 +41,7 @@ public final class MySqlRegex implements Prepared {
    */
   public static MySqlRegex of(CallContext context, Text pattern) {
     MySqlRegex regex = new MySqlRegex(javaSyntax(pattern));
-    context.charge(regex.retainedBytes());
+    context.chargeCacheable(regex.retainedBytes());
     return regex;
   }
 
@@ -128,7 +128,7 @@ public final class MySqlRegex implements Prepared {
 
   private Regex with(CallContext context, Text wantedFlags) {
     if (!wantedFlags.equals(flags)) {
-      context.charge(retainedBytes());
+      context.chargeCacheable(retainedBytes());
       compiled = Regex.compile(javaFlags(wantedFlags) + javaPattern);
       flags = wantedFlags.copy();
     }

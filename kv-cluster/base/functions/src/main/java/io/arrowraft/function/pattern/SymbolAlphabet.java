@@ -25,8 +25,11 @@ final class SymbolAlphabet {
 
   private static final char FIRST_OTHER_SYMBOL = 0x4e00;
 
-  /** Occurs in no text. It keeps a class from being empty, or from being a pair of letter cases. */
-  private static final char NO_SYMBOL = 1;
+  /**
+   * Occur in no text. They keep a class from being empty, a pair of letter cases, or a literal, for
+   * which RE2 would read the text differently.
+   */
+  private static final String UNUSED_SYMBOLS = "\1\2";
 
   private static final int SYMBOLS_MAX = 2_000;
   private static final int KNOWN_CHARACTERS_MAX = 4_096;
@@ -110,19 +113,23 @@ final class SymbolAlphabet {
   char symbolOf(CallContext context, int character) {
     if (character < knownAscii.length) {
       if (knownAscii[character] == 0) {
-        knownAscii[character] = symbol(signature(context, character));
+        context.chargeCacheable(testedLength);
+        knownAscii[character] = symbol(signature(character));
       }
       return knownAscii[character];
     }
+    // Any of these characters can miss the cache, so the work has no bound of its own.
+    context.charge(testedLength);
     if (known.size() > KNOWN_CHARACTERS_MAX) {
       known.clear();
     }
-    return known.computeIfAbsent(character, absent -> symbol(signature(context, character)));
+    return known.computeIfAbsent(character, absent -> symbol(signature(character)));
   }
 
   /** Returns the symbol for a character at which the line anchors match. */
   char lineEnd(CallContext context, int character) {
-    BitSet signature = signature(context, character);
+    context.charge(testedLength);
+    BitSet signature = signature(character);
     if (!signature.equals(terminator)) {
       terminator = signature;
       version++;
@@ -133,13 +140,12 @@ final class SymbolAlphabet {
   /** Appends RE2's class of the symbols that a part matches. */
   void appendClass(Part part, StringBuilder regex) {
     int bit = test(part).bit();
-    regex.append('[').append(NO_SYMBOL).append(terminator.get(bit) ? "\n" : "");
+    regex.append('[').append(UNUSED_SYMBOLS).append(terminator.get(bit) ? "\n" : "");
     symbols.forEach((signature, symbol) -> regex.append(signature.get(bit) ? symbol : ""));
     regex.append(']');
   }
 
-  private BitSet signature(CallContext context, int character) {
-    context.charge(testedLength);
+  private BitSet signature(int character) {
 
     BitSet signature = new BitSet();
     for (Test test : tests.values()) {

@@ -35,7 +35,7 @@ final class ArgumentReader {
 
   @Nullable Object read(RowFunction.Arguments arguments) {
     if (constant && value != null) {
-      arguments.charge(parameter.conversion() == null ? lengthOf(value) : 0);
+      arguments.chargeCacheable(parameter.conversion() == null ? lengthOf(value) : 0);
       return value;
     }
     if (parameter.acceptsNull() && arguments.isNull(position)) {

@@ -53,6 +53,9 @@ final class RowEvaluation implements CallEnvironment {
   }
 
   @Override
+  public void chargeCacheable(long count) {}
+
+  @Override
   public void reserve(long bytes) {
     if (bytes > RESERVED_BYTES_LIMIT - reservedBytes) {
       throw EvaluationError.VALUE_TOO_LONG.exception(

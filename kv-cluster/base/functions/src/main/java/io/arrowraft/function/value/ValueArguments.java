@@ -86,7 +86,7 @@ final class ValueArguments implements RowFunction.Arguments {
   @Override
   public byte[] bytes(int argument) {
     Text text = slice(argument);
-    charge(text.length());
+    chargeCacheable(text.length());
     return text.length() == text.array().length ? text.array() : text.toBytes();
   }
 
@@ -98,7 +98,7 @@ final class ValueArguments implements RowFunction.Arguments {
   @Override
   public Text text(int argument) {
     Text text = slice(argument);
-    charge(text.length());
+    chargeCacheable(text.length());
     return text;
   }
 
@@ -126,6 +126,11 @@ final class ValueArguments implements RowFunction.Arguments {
   @Override
   public void charge(long steps) {
     environment.charge(steps);
+  }
+
+  @Override
+  public void chargeCacheable(long steps) {
+    environment.chargeCacheable(steps);
   }
 
   @Override
