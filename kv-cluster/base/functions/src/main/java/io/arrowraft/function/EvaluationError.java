@@ -45,7 +45,9 @@ public enum EvaluationError {
   TRUNCATED_VALUE(45, "a value was truncated"),
   UNSUPPORTED(46, "an argument is not supported"),
   VALUE_TOO_LONG(47, "a value is too long"),
-  DATA_TRUNCATED(61, "a value does not fit its column");
+  DATA_TRUNCATED(61, "a value does not fit its column"),
+  REGEXP_INDEX_OUT_OF_BOUNDS(62, "a search starts outside its string"),
+  WRONG_PARAMETERS(63, "an argument is outside the function's range");
 
   private static final int FIRST_MYSQL_NUMBER = 32;
 

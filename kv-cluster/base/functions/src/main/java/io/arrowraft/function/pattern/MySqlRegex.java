@@ -113,13 +113,17 @@ public final class MySqlRegex implements Prepared {
   }
 
   private RegexMatches matches(CallContext context, Text text, long start, Text wantedFlags) {
+    if (start < 1) {
+      throw EvaluationError.WRONG_PARAMETERS.exception(
+          "The start position of a regular expression search is %d. Use 1 or more.", start);
+    }
     return with(context, wantedFlags)
         .matches(context, text, startIndex(text, start, text.characters() + 1));
   }
 
   private static int startIndex(Text text, long position, int positionMax) {
     if (position < 1 || position > positionMax) {
-      throw EvaluationError.INVALID_ARGUMENT.exception(
+      throw EvaluationError.REGEXP_INDEX_OUT_OF_BOUNDS.exception(
           "The start position of a regular expression search is %d. Use 1 to %d.",
           position, positionMax);
     }

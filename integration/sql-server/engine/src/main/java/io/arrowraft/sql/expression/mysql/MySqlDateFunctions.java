@@ -267,10 +267,11 @@ final class MySqlDateFunctions {
     if (call.size() == 0) {
       return new UnixSeconds(new CurrentTimestamp());
     }
+    Expression value = isTime(call.get(0)) ? datetime(call.get(0)) : call.get(0);
     Expression instant =
-        isDateOrTimestamp(call.get(0))
-            ? convert(call.get(0), DataTypes.TimestampType)
-            : parsedDatetime("mysql.to_datetime", call.get(0), DataTypes.TimestampType);
+        isDateOrTimestamp(value)
+            ? convert(value, DataTypes.TimestampType)
+            : parsedDatetime("mysql.to_datetime", value, DataTypes.TimestampType);
 
     int scale =
         FractionDigits.of(call.get(0))
