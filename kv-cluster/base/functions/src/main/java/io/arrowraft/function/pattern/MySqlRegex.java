@@ -56,6 +56,15 @@ public final class MySqlRegex implements Prepared {
         .compiled.hasAny(RegexFeature.UNSTABLE_PROPERTIES);
   }
 
+  /**
+   * Translates a pattern and its flags for {@code java.util.regex}.
+   *
+   * @throws EvaluationException if a flag or a character class is not supported
+   */
+  public static String toJava(String pattern, String flags) {
+    return javaFlags(Text.of(flags)) + javaSyntax(Text.of(pattern));
+  }
+
   @Override
   public long retainedBytes() {
     return compiled.retainedBytes();

@@ -5,6 +5,14 @@ import static io.arrowraft.sql.expression.mysql.CatalystNodes.literal;
 import static io.arrowraft.sql.expression.mysql.CatalystNodes.nullOf;
 import static io.arrowraft.sql.expression.mysql.FunctionTable.spark;
 
+import java.util.Optional;
+import io.arrowraft.function.EvaluationException;
+import io.arrowraft.function.pattern.MySqlRegex;
+import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.IsNotNull;
+import org.apache.spark.sql.catalyst.expressions.OctetLength;
+import org.apache.spark.sql.catalyst.expressions.RLike;
+import org.apache.spark.sql.catalyst.expressions.RegExpReplace;
 import io.arrowraft.function.time.DateCasts;
 import io.arrowraft.spark.planner.catalyst.LibraryCall;
 import io.arrowraft.table.ZeroDates;
@@ -62,8 +70,46 @@ public final class SparkFunctionForms {
         Expression oneUnit = function.withArguments(List.of(literal(1L), arguments.get(1)));
         yield cast(MySqlFunctions.resolve("INTERVAL", new Multiply(oneUnit, value)), type);
       }
+      case "mysql.regexp_like" ->
+          javaRegex(function).<Expression>map(regex -> new RLike(value, regex)).orElse(function);
+      case "mysql.regexp_replace" -> regexpReplace(function);
       default -> function;
     };
+  }
+
+  /** Spark can only replace all matches. Unlike MySQL, it also finds one in an empty string. */
+  private static Expression regexpReplace(LibraryCall function) {
+    List<Expression> arguments = function.arguments();
+    Expression text = arguments.get(0);
+    Expression replacement = arguments.get(2);
+    Expression start = arguments.get(3);
+    Expression occurrence = arguments.get(4);
+    Optional<Expression> regex = javaRegex(function);
+    if (regex.isEmpty() || !isConstant(start, 1) || !isConstant(occurrence, 0)) {
+      return function;
+    }
+    Expression replaced = new RegExpReplace(text, regex.get(), replacement);
+    Expression isEmpty = new EqualTo(new OctetLength(text), literal(0));
+    return new If(
+        new And(isEmpty, new IsNotNull(replacement)), cast(text, replaced.dataType()), replaced);
+  }
+
+  private static boolean isConstant(Expression number, long value) {
+    return number.foldable() && Long.valueOf(value).equals(number.eval(null));
+  }
+
+  /** Combines the pattern of a call with its flags, if both are valid literals. */
+  private static Optional<Expression> javaRegex(LibraryCall function) {
+    if (!(function.arguments().get(1) instanceof Literal pattern && pattern.value() != null)
+        || !(function.children().last() instanceof Literal flags && flags.value() != null)) {
+      return Optional.empty();
+    }
+    try {
+      String regex = MySqlRegex.toJava(pattern.value().toString(), flags.value().toString());
+      return Optional.of(Literal.create(regex, pattern.dataType()));
+    } catch (EvaluationException invalid) {
+      return Optional.empty();
+    }
   }
 
   private static Expression nonZero(Expression date) {

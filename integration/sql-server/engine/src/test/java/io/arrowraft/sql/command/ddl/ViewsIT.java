@@ -67,6 +67,9 @@ class ViewsIT {
           List.of(
               "sign(sin(id) + cos(id) + tan(id))",
               "CAST(radians(id) AS DECIMAL(9, 2))",
+              "if(s REGEXP '^B[[:digit:]]*', 1, 0)",
+              "if(regexp_like(s, 'B', 'c'), 1, 0)",
+              "regexp_replace(replace(s, 'b', ''), 'É*', 'x')",
               "right(s, id)")) {
         sql.run("CREATE OR REPLACE VIEW v AS SELECT " + call + " AS c FROM t");
         assertThat(spark.rows("SELECT * FROM v"))
