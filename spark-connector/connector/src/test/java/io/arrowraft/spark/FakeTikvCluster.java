@@ -1,5 +1,7 @@
 package io.arrowraft.spark;
 
+import org.apache.arrow.vector.Float8Vector;
+import org.apache.arrow.vector.VarBinaryVector;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.coprocessor.plan.PlanCodec;
@@ -542,6 +544,8 @@ public final class FakeTikvCluster implements TikvCluster {
             case BOOLEAN -> new BitVector("c", allocator);
             case INTEGER -> new IntVector("c", allocator);
             case BIGINT -> new BigIntVector("c", allocator);
+            case DOUBLE -> new Float8Vector("c", allocator);
+            case BINARY -> new VarBinaryVector("c", allocator);
             case DATE -> new DateDayVector("c", allocator);
             case TIMESTAMP -> new TimeStampMicroTZVector("c", allocator, "UTC");
             case STRING -> new VarCharVector("c", allocator);
@@ -570,6 +574,10 @@ public final class FakeTikvCluster implements TikvCluster {
         longs.setSafe(row, (Long) value);
       } else if (vector instanceof TimeStampMicroTZVector instants) {
         instants.setSafe(row, (Long) value);
+      } else if (vector instanceof Float8Vector doubles) {
+        doubles.setSafe(row, (Double) value);
+      } else if (vector instanceof VarBinaryVector binaries) {
+        binaries.setSafe(row, (byte[]) value);
       } else if (vector instanceof DateDayVector days) {
         days.setSafe(row, ((Long) value).intValue());
       } else if (vector instanceof VarCharVector texts) {

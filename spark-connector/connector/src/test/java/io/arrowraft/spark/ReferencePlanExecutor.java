@@ -1,5 +1,6 @@
 package io.arrowraft.spark;
 
+import java.nio.ByteBuffer;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.LibraryCallee;
@@ -158,8 +159,16 @@ final class ReferencePlanExecutor {
               .orElse(null);
       case MIN -> values.stream().min(ReferencePlanExecutor::compare).orElse(null);
       case MAX -> values.stream().max(ReferencePlanExecutor::compare).orElse(null);
+      case MOMENTS -> values.isEmpty() ? null : moments(values);
       default -> throw new IllegalArgumentException("not in the oracle: " + call.function());
     };
+  }
+
+  private static byte[] moments(List<Object> values) {
+    double[] numbers = values.stream().mapToDouble(Double.class::cast).toArray();
+    double mean = Arrays.stream(numbers).average().orElseThrow();
+    double squares = Arrays.stream(numbers).map(each -> (each - mean) * (each - mean)).sum();
+    return ByteBuffer.allocate(3 * Double.BYTES).putDouble(numbers.length).putDouble(mean).putDouble(squares).array();
   }
 
   private static Object exact(Object value) {
@@ -167,6 +176,9 @@ final class ReferencePlanExecutor {
   }
 
   private static Object plus(Object left, Object right) {
+    if (left instanceof Double real) {
+      return real + (Double) right;
+    }
     return left instanceof BigInteger number
         ? number.add((BigInteger) right)
         : ((BigDecimal) left).add((BigDecimal) right);
@@ -292,6 +304,9 @@ final class ReferencePlanExecutor {
       BigDecimal number =
           value instanceof Long whole ? BigDecimal.valueOf(whole) : (BigDecimal) value;
       return number.setScale(decimal.scale(), RoundingMode.HALF_UP);
+    }
+    if (type.equals(DataType.DOUBLE)) {
+      return ((Number) value).doubleValue();
     }
     if (type.isInteger()) {
       return value;

@@ -139,7 +139,7 @@ class TikvSparkTest extends JavaDataFrameSuiteBase {
             "SELECT line, pieces FROM shop.shop.lines"
                 + " ORDER BY pieces NULLS LAST, price DESC, order_id, line LIMIT 70",
             "SELECT flag, count(*) n FROM shop.shop.lines GROUP BY flag ORDER BY n, flag LIMIT 2",
-            "SELECT count(DISTINCT flag), stddev(price) FROM shop.shop.lines")) {
+            "SELECT count(DISTINCT flag), round(stddev(price), 8) FROM shop.shop.lines")) {
       pushDown(true);
       Dataset<Row> pushed = spark().sql(query);
       List<Row> rows = pushed.collectAsList();
@@ -233,7 +233,7 @@ class TikvSparkTest extends JavaDataFrameSuiteBase {
     String query = "SELECT avg(big), try_avg(big - 1) FROM shop.shop.large WHERE id IN (0, 2, 3)";
     Dataset<Row> pushed = spark().sql(query);
     List<Row> averages = pushed.collectAsList();
-    assertThat(scanOf(pushed).scan().description()).contains("pushed aggregates=[]");
+    assertThat(scanOf(pushed).scan().description()).contains("pushed aggregates=[SUM(");
     pushDown(false);
     assertThat(spark().sql(query).collectAsList()).isEqualTo(averages);
     pushDown(true);
