@@ -1,7 +1,5 @@
 package io.arrowraft.spark;
 
-import org.apache.arrow.vector.Float8Vector;
-import org.apache.arrow.vector.VarBinaryVector;
 import io.arrowraft.catalog.view.ViewDefinition;
 import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.coprocessor.plan.PlanCodec;
@@ -58,8 +56,10 @@ import org.apache.arrow.vector.BitVector;
 import org.apache.arrow.vector.DateDayVector;
 import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.TimeStampMicroTZVector;
+import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 
 /**

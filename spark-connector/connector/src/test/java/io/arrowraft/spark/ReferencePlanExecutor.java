@@ -1,6 +1,5 @@
 package io.arrowraft.spark;
 
-import java.nio.ByteBuffer;
 import io.arrowraft.coprocessor.plan.AggregateCall;
 import io.arrowraft.coprocessor.plan.Expression;
 import io.arrowraft.coprocessor.plan.LibraryCallee;
@@ -19,6 +18,7 @@ import io.arrowraft.table.TableSchema;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -168,7 +168,11 @@ final class ReferencePlanExecutor {
     double[] numbers = values.stream().mapToDouble(Double.class::cast).toArray();
     double mean = Arrays.stream(numbers).average().orElseThrow();
     double squares = Arrays.stream(numbers).map(each -> (each - mean) * (each - mean)).sum();
-    return ByteBuffer.allocate(3 * Double.BYTES).putDouble(numbers.length).putDouble(mean).putDouble(squares).array();
+    return ByteBuffer.allocate(3 * Double.BYTES)
+        .putDouble(numbers.length)
+        .putDouble(mean)
+        .putDouble(squares)
+        .array();
   }
 
   private static Object exact(Object value) {

@@ -92,6 +92,7 @@ class PushDownRuleTest extends RuleTestBase {
             .primaryKey("id")
             .build();
     cluster.add(events, List.of(), 1, 200L << 20);
+    option("pushdown.driver.regions.max", "0");
     String device = "SELECT get_json_object(props, '$.device')";
 
     assertThat(scanOf("events", plan(device + ", count(*) FROM events GROUP BY 1").optimizedPlan()))
