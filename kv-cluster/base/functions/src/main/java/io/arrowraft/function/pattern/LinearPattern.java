@@ -227,7 +227,6 @@ final class LinearPattern {
     }
 
     private int[] cachedMatch() {
-      symbols.chargeFrom(from);
       Input input = new Input(symbols.toString(), from, groups);
       int[] found = cache.get(input);
       if (found == null) {
@@ -301,14 +300,11 @@ final class LinearPattern {
       return length <= CACHED_LENGTH_MAX;
     }
 
-    /** Charges a search in a short text in advance, so that a cached match costs the same. */
-    void chargeFrom(int index) {
-      context.charge(stepsPerRead * (length - index));
-    }
-
     @Override
     public char charAt(int index) {
-      if (!isShort()) {
+      if (isShort()) {
+        context.chargeCacheable(stepsPerRead);
+      } else {
         context.charge(stepsPerRead);
       }
       return symbols[index];

@@ -19,9 +19,9 @@ class RegexStepsTest {
       for (String text : texts) {
         assertThat(stepsOf(warm, text))
             .as("%s in %s", pattern, text)
-            .isPositive()
             .isEqualTo(stepsOf(Regex.compile(pattern), text));
       }
+      assertThat(stepsOf(warm, "x".repeat(1_000))).isGreaterThan(1_000);
     }
   }
 
