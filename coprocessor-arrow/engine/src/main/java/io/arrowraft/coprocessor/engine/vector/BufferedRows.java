@@ -4,6 +4,7 @@ import io.arrowraft.coprocessor.engine.cancellation.WorkMeter;
 import io.arrowraft.coprocessor.engine.memory.HeapAllocator;
 import io.arrowraft.coprocessor.engine.memory.MemoryLimitExceeded;
 import io.arrowraft.table.DataType;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  */
 public final class BufferedRows {
   private static final int ROWS_MAX = 1 << 29;
+  private static final int SHARED_ENTRIES_MAX = 64;
 
   private final Vector[] columns;
   private final HeapAllocator memory;
@@ -49,11 +51,43 @@ public final class BufferedRows {
       Vector source = batch.resolved(c);
       Vector target = columns[c];
       target.reserve(count + batch.count);
-      for (int row = 0; row < batch.count; row++) {
+      appendColumn(source, batch.count, target);
+    }
+    count += batch.count;
+  }
+
+  private void appendColumn(Vector source, int rows, Vector target) {
+    boolean hasOnlyValues = !source.hasNulls && !source.hasErrors && !source.hasWarnings;
+    if (hasOnlyValues
+        && source instanceof LongVector numbers
+        && !numbers.wide
+        && !((LongVector) target).wide) {
+      System.arraycopy(numbers.values, 0, ((LongVector) target).values, count, rows);
+    } else if (hasOnlyValues
+        && source instanceof BytesVector text
+        && text.dictionary != null
+        && text.dictionary.size() <= SHARED_ENTRIES_MAX) {
+      appendSharingEntries(text, rows, (BytesVector) target);
+    } else {
+      for (int row = 0; row < rows; row++) {
         target.copyRow(count + row, source, row);
       }
     }
-    count += batch.count;
+  }
+
+  /** Copies each entry of a small dictionary once for the batch. Its rows share the bytes. */
+  private void appendSharingEntries(BytesVector source, int rows, BytesVector target) {
+    int[] copiedAt = new int[SHARED_ENTRIES_MAX];
+    Arrays.fill(copiedAt, -1);
+    for (int row = 0; row < rows; row++) {
+      int code = (int) source.codes[row];
+      if (copiedAt[code] < 0) {
+        target.copyValue(count + row, source, row);
+        copiedAt[code] = target.starts[count + row];
+      }
+      target.starts[count + row] = copiedAt[code];
+      target.lengths[count + row] = source.lengths[row];
+    }
   }
 
   /**
