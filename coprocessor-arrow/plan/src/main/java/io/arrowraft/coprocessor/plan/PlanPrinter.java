@@ -130,7 +130,13 @@ public final class PlanPrinter {
    * @param names the names of the input columns
    */
   public static String print(AggregateCall aggregate, List<String> names) {
-    return print(aggregate, new Scope(names, true));
+    AggregateCall readable =
+        new AggregateCall(
+            aggregate.function(),
+            aggregate.argument().map(PlanPrinter::withReadableSortKeys),
+            aggregate.ordering(),
+            aggregate.type());
+    return print(readable, new Scope(names, true));
   }
 
   private static String print(AggregateCall aggregate, Scope names) {

@@ -67,7 +67,7 @@ public final class ColumnLabels {
         .findFirst()
         .ifPresentOrElse(
             value -> add(column.exprId(), value),
-            () -> labels.put(column.exprId(), "grouping set"));
+            () -> labels.put(column.exprId(), "grouping_set"));
   }
 
   private static boolean isGenerated(Alias column) {

@@ -25,7 +25,7 @@ class ReadablePlansIT {
   private static final Pattern INTERNAL =
       Pattern.compile(
           "(?i:invoke|unscaled|makedecimal|checkoverflow|known(not|float|null)|normalizenan|sort_key|\\bfold|v2aggregator|divisor|non_negative)"
-              + "|io\\.arrowraft|org\\.apache|_(grouping|aggregate)expression|_common_expr|_nondeterministic|\\b_we?\\d|agg_func|group_col|spark_grouping"
+              + "|io\\.arrowraft|org\\.apache|_(grouping|aggregate)expression|_common_expr|_nondeterministic|\\b_we?\\d|agg_func|group_col|spark_grouping|\\bgid\\b"
               + "|\\w#\\d|\\b(WARN|FAIL|IGNORE)\\b");
 
   private final TestSession session = SqlFixture.session();
@@ -48,6 +48,7 @@ class ReadablePlansIT {
           DATE_FORMAT(at, '%Y-%m') m, ROUND(AVG(total), 2) FROM o GROUP BY m ORDER BY 2    | '%Y-%m')
           FLOOR(UNIX_TIMESTAMP(at) / 86400), status, AVG(id) FROM o GROUP BY 1, 2          | / 86400)
           DATE(at), COUNT(DISTINCT total), COUNT(DISTINCT channel) FROM o GROUP BY 1       | channel
+          SUM(CASE WHEN channel IN ('web', 'ios') THEN total END) FROM o                   | ('web', 'ios')
           props->>'$.device' d, COUNT(*) FROM o GROUP BY d HAVING COUNT(*) > 1             | device
           channel, YEAR(at), SUM(total) FROM o GROUP BY channel, YEAR(at) WITH ROLLUP      | YEAR(
           status, STDDEV_POP(total) FROM o WHERE channel LIKE '%a_b%' GROUP BY 1           | '%a_b%'

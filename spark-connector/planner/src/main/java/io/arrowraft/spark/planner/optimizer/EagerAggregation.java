@@ -5,12 +5,16 @@ import io.arrowraft.spark.planner.pushdown.NotPushableException;
 import io.arrowraft.spark.planner.scan.ScanRelations;
 import io.arrowraft.spark.planner.scan.TikvScan;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.DynamicPruning;
+import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.expressions.aggregate.AggregateExpression;
@@ -207,10 +211,20 @@ public final class EagerAggregation {
       calls.set(i, ((Expression) merged.get(keys.size() + i)).children().head());
     }
     AttributeSet merging = AttributeSet.apply(Trees.seq(calls));
-    Trees.list(merge.child().output()).stream().filter(merging::contains).forEach(parts::add);
+    namedBySql(merge.child(), grouped).filter(merging::contains).forEach(parts::add);
+    Map<ExprId, Expression> renamed = new HashMap<>();
+    parts.forEach(part -> renamed.put(part.exprId(), part.toAttribute()));
+    calls.replaceAll(call -> Trees.replaced(call, renamed));
     List<NamedExpression> columns = new ArrayList<>(merged.subList(0, keys.size()));
     columns.addAll(parts);
     return new Project(Trees.seq(columns), merge.child());
+  }
+
+  /** Returns the columns of an aggregating scan, with the names that EXPLAIN should show. */
+  private static Stream<Attribute> namedBySql(LogicalPlan relation, TikvScan grouped) {
+    List<String> names = grouped.aggregatedColumns();
+    return IntStream.range(0, names.size())
+        .mapToObj(i -> relation.output().apply(i).withName(names.get(i)));
   }
 
   private static boolean ignoresNullRows(Expression function) {

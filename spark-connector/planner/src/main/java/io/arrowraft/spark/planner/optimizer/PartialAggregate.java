@@ -32,7 +32,7 @@ public final class PartialAggregate {
    * @throws NotPushableException if the engine cannot compute partial results for it
    */
   public PartialAggregate(Aggregate aggregate, CatalystExpressions input) {
-    parts = new StoreAggregateBuilder(input, List.of());
+    parts = new StoreAggregateBuilder(input, /* primaryKey= */ List.of(), /* isScan= */ false);
     split = new SplitAggregate(aggregate, parts);
     step = parts.step();
   }

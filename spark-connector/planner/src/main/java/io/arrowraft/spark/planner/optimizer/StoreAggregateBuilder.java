@@ -44,7 +44,12 @@ final class StoreAggregateBuilder {
   private final Map<Expression, Attribute> keys = new LinkedHashMap<>();
   private final Map<AggregateCall, Attribute> aggregates = new LinkedHashMap<>();
 
-  StoreAggregateBuilder(CatalystExpressions expressions, List<Expression> primaryKey) {
+  /** Spark matches the columns of a scan with its schema by name. Others are named for EXPLAIN. */
+  private final boolean isScan;
+
+  StoreAggregateBuilder(
+      CatalystExpressions expressions, List<Expression> primaryKey, boolean isScan) {
+    this.isScan = isScan;
     this.expressions = expressions;
 
     this.primaryKey = primaryKey;
@@ -58,7 +63,8 @@ final class StoreAggregateBuilder {
         schema.primaryKeyColumns().stream()
             .<Expression>map(
                 column -> Expression.column(schema.indexOf(column.id()), column.type()))
-            .toList());
+            .toList(),
+        /* isScan= */ true);
   }
 
   private Expression recorded(
@@ -110,7 +116,11 @@ final class StoreAggregateBuilder {
     Attribute column =
         keys.computeIfAbsent(
             TikvAggregates.groupKey(bytesOf(value)),
-            key -> Trees.attribute("group_col_" + keys.size(), value.dataType(), value.nullable()));
+            key ->
+                Trees.attribute(
+                    isScan ? "group_col_" + keys.size() : Trees.sql(value),
+                    value.dataType(),
+                    value.nullable()));
     NotPushableException.unless(
         column.dataType().equals(value.dataType()), "it groups by a string under two collations");
     return column;
@@ -138,7 +148,17 @@ final class StoreAggregateBuilder {
         call,
         first ->
             Trees.attribute(
-                "agg_func_" + aggregates.size(), SparkTypes.toSpark(call.type()), true));
+                isScan ? "agg_func_" + aggregates.size() : sqlOf(call),
+                SparkTypes.toSpark(call.type()),
+                true));
+  }
+
+  private String sqlOf(AggregateCall call) {
+    return call.function().symbol()
+        + call.argument()
+            .flatMap(this::sourceOf)
+            .map(value -> "(" + Trees.sql(value) + ")")
+            .orElse("");
   }
 
   /** Adds an aggregate whose result has the type of its argument. */

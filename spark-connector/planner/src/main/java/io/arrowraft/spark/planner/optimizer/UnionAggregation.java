@@ -66,7 +66,8 @@ final class UnionAggregation {
     StoreAggregateBuilder parts =
         new StoreAggregateBuilder(
             new CatalystExpressions(input, input.scan().rewrite().calls()),
-            /* primaryKey= */ List.of());
+            /* primaryKey= */ List.of(),
+            /* isScan= */ true);
     SplitAggregate split =
         new SplitAggregate(
             (Aggregate) aggregate.mapExpressions(value -> Trees.replaced(value, ownColumns)),

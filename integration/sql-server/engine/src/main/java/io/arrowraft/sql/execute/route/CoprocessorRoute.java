@@ -35,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.read.Scan;
@@ -49,6 +50,9 @@ import org.apache.spark.sql.internal.SQLConf;
 final class CoprocessorRoute implements AutoCloseable {
   private static final int PREFETCH_BATCHES = 2;
   private static final int IDLE_WORKER_SECONDS = 60;
+
+  /** The empty lists that the description of a scan has by Spark's convention. */
+  private static final Pattern NOTHING_PUSHED = Pattern.compile(", pushed \\w+=\\[](?=,)");
 
   private final LocalExecutor local;
   private final AnalyticsQueue queue;
@@ -173,7 +177,9 @@ final class CoprocessorRoute implements AutoCloseable {
     }
 
     List<String> explain() {
-      return explain(pushed.plan());
+      return explain(pushed.plan()).stream()
+          .map(line -> NOTHING_PUSHED.matcher(line).replaceAll(""))
+          .toList();
     }
 
     @Override

@@ -101,7 +101,8 @@ record PushedPlan(LogicalPlan plan) {
    * @param optimized an optimized plan with literals and connector tables
    */
   static PushedPlan of(LogicalPlan optimized) {
-    LogicalPlan pushed = repeat(INTO_SCANS, withScans(optimized));
+    // Pushdown removes the definitions of some generated columns, and generates others.
+    LogicalPlan pushed = repeat(INTO_SCANS, ColumnLabels.applyTo(withScans(optimized)));
     return new PushedPlan(PipelinePlanner.vectorize(ColumnLabels.applyTo(pushed)));
   }
 

@@ -112,6 +112,7 @@ class ReportRoutesIT {
 
     String plan = String.join("\n", session.rows("EXPLAIN ANALYZE " + sql));
     assertThat(plan).doesNotContainPattern("(?m)^ *(Aggregate|Distinct|Expand|Filter|Hash|Union)");
+    assertThat(plan).doesNotContain("agg_func", "group_col", "_groupingexpression");
     assertThat(rowsSent(plan)).as(plan).isLessThanOrEqualTo(rowsSentMax);
   }
 
