@@ -12,7 +12,7 @@ import io.arrowraft.spark.extensions.optimizer.EagerAggregationRule;
 import io.arrowraft.spark.extensions.optimizer.JoinKeysRule;
 import io.arrowraft.spark.extensions.optimizer.MergeSubqueriesRule;
 import io.arrowraft.spark.extensions.optimizer.NestedPruningRule;
-import io.arrowraft.spark.extensions.optimizer.PushedJoinExec;
+import io.arrowraft.spark.extensions.optimizer.PushedPipelineExec;
 import io.arrowraft.spark.extensions.optimizer.StoreJoinRule;
 import io.arrowraft.spark.extensions.workarounds.FieldLengthsRule;
 import io.arrowraft.spark.extensions.workarounds.RecursionRule;
@@ -71,7 +71,7 @@ public final class FinalRules {
       add(methods, new DriverQueryRule());
       add(methods, new MergeSubqueriesRule());
       add(methods, new StoreJoinRule());
-      add(methods, new PushedJoinExec.Strategy());
+      add(methods, new PushedPipelineExec.Strategy());
       add(methods, new EagerAggregationRule());
       add(methods, new JoinKeysRule());
       add(methods, new RecursionRule());

@@ -62,7 +62,7 @@ class SparkMySqlStringsIT extends ConcurrentCasesTestBase {
     String join =
         "SELECT sum(a.n) FROM @ a JOIN @ b ON a.k = b.v WHERE b.k <> 'SS'"
             .replace("@", "(SELECT * FROM $t_q WITH ('pushdown.joins.rows.min' = 0))");
-    assertThat(texts("EXPLAIN " + join).get(0)).contains("PushedJoin");
+    assertThat(texts("EXPLAIN " + join).get(0)).contains("PushedPipeline");
     assertRows(join, "3");
     sql(rows).toDF("k", "v", "n").createOrReplaceTempView("plain");
 

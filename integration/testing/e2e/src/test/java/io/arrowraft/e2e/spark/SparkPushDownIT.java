@@ -201,7 +201,7 @@ class SparkPushDownIT extends SparkClusterTestBase {
           .as("rows sent for %s", query.queryExecution().executedPlan())
           .isBetween(1L, rowsMax);
     }
-    assertThat(onDriver.queryExecution().executedPlan().toString()).startsWith("PushedJoin");
+    assertThat(onDriver.queryExecution().executedPlan().toString()).startsWith("PushedPipeline");
   }
 
   @Test

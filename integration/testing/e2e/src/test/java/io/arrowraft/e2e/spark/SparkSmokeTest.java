@@ -117,7 +117,7 @@ class SparkSmokeTest {
             WHERE active = true GROUP BY country""");
 
     assertThat(sums.collectAsList()).containsExactly(RowFactory.create("DE", TOTAL / 2));
-    assertThat(plan(sums)).contains("PushedJoin", "Coprocessor inner join");
+    assertThat(plan(sums)).contains("PushedPipeline", "Coprocessor inner join");
     assertThat(total(sums, "regions")).as("regions that ran the join").isEqualTo(REGIONS);
   }
 

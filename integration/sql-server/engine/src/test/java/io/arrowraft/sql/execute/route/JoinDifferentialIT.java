@@ -137,7 +137,7 @@ class JoinDifferentialIT {
             .replace("GROUP", "WHERE sign(many.d) = 1 GROUP")
             .replace("many.s,", "many.k % 3,");
     assertThat(limited.sql(misestimated).queryExecution().executedPlan().toString())
-        .contains("PushedJoin", "Coprocessor inner join");
+        .contains("PushedPipeline", "Coprocessor inner join");
     assertThat(rows(limited.sql(misestimated))).isEqualTo(rows(files.sql(misestimated)));
     assertThat(replacement(limited.sql(misestimated)).orElseThrow().toString()).contains("Join");
     assertThat(rows(pushing.sql(STAR))).isEqualTo(rows(files.sql(STAR)));
@@ -145,7 +145,7 @@ class JoinDifferentialIT {
 
     for (String sql : UNIONS) {
       assertThat(pushing.sql(sql).queryExecution().executedPlan().toString())
-          .containsSubsequence("Union", "PushedJoin", "PushedJoin");
+          .containsSubsequence("Union", "PushedPipeline", "PushedPipeline");
       assertThat(rows(pushing.sql(sql))).as(sql).isEqualTo(rows(files.sql(sql)));
     }
     Dataset<Row> abandoned = pushing.sql(SEMI_JOIN_OF_GROUPS);

@@ -32,13 +32,13 @@ import scala.collection.immutable.Seq;
  * Runs the scan of a pipeline, or the {@linkplain PipelineScan#replacement plan that replaces it}.
  * The choice depends on the build sides, which are read only when the query runs.
  */
-public final class PushedJoinExec extends SparkPlan {
+public final class PushedPipelineExec extends SparkPlan {
   private static final long serialVersionUID = 1L;
 
   private final SparkPlan child;
 
   /** Creates the operator above the scan of a {@link PipelineScan}. */
-  public PushedJoinExec(SparkPlan child) {
+  public PushedPipelineExec(SparkPlan child) {
     this.child = child;
   }
 
@@ -59,7 +59,7 @@ public final class PushedJoinExec extends SparkPlan {
               ? new ProjectExec(project.projectList(), planLater(project.child()))
               : plan instanceof Filter filter
                   ? new FilterExec(filter.condition(), planLater(filter.child()))
-                  : new PushedJoinExec(
+                  : new PushedPipelineExec(
                       new DataSourceV2Strategy(SparkSession.active()).apply(plan).head());
       return Trees.seq(List.of(planned));
     }
@@ -130,7 +130,7 @@ public final class PushedJoinExec extends SparkPlan {
 
   @Override
   public SparkPlan withNewChildrenInternal(IndexedSeq<SparkPlan> children) {
-    return new PushedJoinExec(children.head());
+    return new PushedPipelineExec(children.head());
   }
 
   @Override
@@ -145,12 +145,12 @@ public final class PushedJoinExec extends SparkPlan {
 
   @Override
   public boolean canEqual(Object other) {
-    return other instanceof PushedJoinExec;
+    return other instanceof PushedPipelineExec;
   }
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof PushedJoinExec that && child.equals(that.child);
+    return other instanceof PushedPipelineExec that && child.equals(that.child);
   }
 
   @Override
