@@ -77,6 +77,7 @@ final class ColumnarFixture {
   ManualLoop loop;
   ColumnarTier tier;
   PlanCursor.Cost lastCost;
+  List<Bytes> lastSplitKeys;
   MvccRowSource.Limits limits = new MvccRowSource.Limits(Long.MAX_VALUE, Long.MAX_VALUE);
 
   /** Runs once, after the next chunk build has taken its snapshot. */
@@ -347,6 +348,7 @@ final class ColumnarFixture {
               /* joins= */ new JoinTables(memoryPool, null).new Lease())) {
         PlanReadResult result = drain(cursor);
         lastCost = cursor.cost();
+        lastSplitKeys = cursor.splitKeys(/* partsMax= */ 3);
         return result;
       }
     }

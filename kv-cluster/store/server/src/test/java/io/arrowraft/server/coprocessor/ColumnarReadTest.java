@@ -40,6 +40,18 @@ class ColumnarReadTest {
   private final ColumnarFixture table = ColumnarFixture.warm(SMALL);
 
   @Test
+  void splitKeysDivideARegionEvenlyUnlessItHasFewChunks() {
+    ColumnarFixture sixChunks = ColumnarFixture.warm(SMALL.withChunkRowsMax(50));
+    sixChunks.read(ColumnarFixture.scan(2), 30);
+    table.read(ColumnarFixture.scan(2), 30);
+
+    assertThat(sixChunks.lastSplitKeys).hasSize(2);
+    assertThat(sixChunks.lastSplitKeys.get(0))
+        .isBetween(ColumnarFixture.key(990), ColumnarFixture.key(1_000));
+    assertThat(table.lastSplitKeys).isEmpty();
+  }
+
+  @Test
   void mergesDeltasInKeyOrderAtReadTimestamp() {
     table.put(10, 11, 40);
     table.delete(20, 50);

@@ -64,6 +64,7 @@ class EagerAggregationRuleTest extends RuleTestBase {
             + " JOIN customers d ON c.name = d.name GROUP BY 1",
         "SELECT c.id, count(paid), sum(paid) FROM customers c FULL JOIN sales ON buyer = c.id"
             + " GROUP BY 1",
+        "SELECT sum(paid), max(name)" + JOINED,
         "SELECT count(*), sum(paid)" + JOINED + " WHERE name = 'nobody'"
       })
   void returnsSparksResultFromFewerRows(String sql) {
@@ -130,7 +131,7 @@ class EagerAggregationRuleTest extends RuleTestBase {
       strings = {
         "sum(points * 100)" + JOINED,
         "sum(points + c.id)" + JOINED,
-        "sum(paid), max(name)" + JOINED,
+        "sum(paid), sum(c.id)" + JOINED,
         "sum(paid)" + JOINED + " WHERE rand() < c.id",
         "sum(paid)" + JOINED + " GROUP BY sale",
         "count(*) FROM sales RIGHT JOIN customers c ON buyer = c.id",

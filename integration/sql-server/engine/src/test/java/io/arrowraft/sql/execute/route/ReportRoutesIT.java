@@ -94,7 +94,7 @@ class ReportRoutesIT {
           11300 | COUNT(DISTINCT customer), COUNT(DISTINCT total), COUNT(DISTINCT channel), SUM(total) FROM orders
           1300  | channel, COUNT(DISTINCT shop), COUNT(DISTINCT total), COUNT(*) FROM orders GROUP BY channel
           4900  | city, COUNT(DISTINCT channel), COUNT(DISTINCT total), SUM(total) FROM orders JOIN shops s ON s.id = shop GROUP BY city
-          808   | COUNT(DISTINCT shop, total), ROUND(VAR_SAMP(total), 6), MAX(channel) FROM orders
+          808   | COUNT(DISTINCT shop, total), ROUND(VAR_SAMP(total), 6), UPPER(MAX(channel)) FROM orders
           8     | shop, ROUND(STDDEV(total), 6), BIT_XOR(id), SUM(total > 0.5), MIN(channel), ANY_VALUE(channel) FROM orders GROUP BY shop
           36001 | c.id, name, SUM(total) s FROM customers c JOIN orders ON customer = c.id GROUP BY c.id ORDER BY s DESC, 1 LIMIT 9
           36001 | c.id, name, COUNT(o.id) FROM customers c LEFT JOIN orders o ON customer = c.id GROUP BY c.id, name
