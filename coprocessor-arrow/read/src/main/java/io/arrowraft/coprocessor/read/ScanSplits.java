@@ -42,8 +42,14 @@ final class ScanSplits {
    * Records the keys that a store has suggested. Without any, similar plans are no longer divided.
    */
   synchronized void observe(Plan plan, RegionRanges target, PlanDetails details) {
+    // Chunks can be merged while a store lists them. Keys out of order would make parts overlap.
     List<Bytes> keys =
-        details.getSplitKeysList().stream().map(key -> Bytes.wrap(key.toByteArray())).toList();
+        details.getSplitKeysList().stream()
+            .filter(key -> !key.isEmpty())
+            .map(key -> Bytes.wrap(key.toByteArray()))
+            .distinct()
+            .sorted()
+            .toList();
     if (keys.isEmpty()) {
       splitKeys.remove(Similar.to(plan, target));
     } else {

@@ -93,7 +93,7 @@ class RegionTableReaderTest {
   }
 
   @Test
-  void dividesARegionForAsLongAsItsStoreSuggestsIt() {
+  void dividesARegionIntoDisjointPartsForAsLongAsItsStoreSuggestsIt() {
     TableReaders readers = stores.readers(allocator);
     ReadRequest count =
         new ReadRequest(
@@ -108,7 +108,7 @@ class RegionTableReaderTest {
           }
         };
 
-    stores.splitRows = List.of(20L, 50L);
+    stores.splitRows = List.of(50L, 20L, 50L);
     assertThat(partialCounts.get()).containsExactly(100L);
     stores.splitRows = List.of();
     assertThat(partialCounts.get()).containsExactly(20L, 30L, 50L);
