@@ -94,6 +94,19 @@ class GroupFilterTest {
   }
 
   @Test
+  void returnsGroupForWhichTheConditionWarns() {
+    for (long id = 1; id <= 4; id++) {
+      table.add(id, 1L, id == 2 ? 0L : 1L);
+    }
+    Expression divisor =
+        Expression.call("mysql.divisor", DataType.BIGINT, SUM, Expression.Literal.of("warn"));
+
+    assertThat(run(PlanRequest.of(sums(above(divisor, 10)))))
+        .extracting(group -> group.get(0))
+        .containsExactly(1L, 2L, 4L);
+  }
+
+  @Test
   void keepsAllPartsOfGroupsThatSpanPartialResults() {
     Random random = new Random(1);
     Map<Long, Long> expected = new TreeMap<>();
