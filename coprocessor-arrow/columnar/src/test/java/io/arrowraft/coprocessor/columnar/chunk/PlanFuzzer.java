@@ -24,6 +24,7 @@ import io.arrowraft.coprocessor.plan.PlanCodec;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
 import io.arrowraft.coprocessor.plan.ScalarFunction;
+import io.arrowraft.function.EvaluationError;
 import io.arrowraft.function.EvaluationException;
 import java.util.HashSet;
 import java.util.List;
@@ -185,7 +186,10 @@ final class PlanFuzzer {
     } catch (MemoryLimitExceeded exceeded) {
       return PlanOutcome.OUT_OF_BUDGET;
     } catch (EvaluationException failed) {
-      return PlanOutcome.SAME_ERROR;
+      // A function that exceeds the plan's memory fails only its row.
+      return failed.error() == EvaluationError.VALUE_TOO_LONG
+          ? PlanOutcome.OUT_OF_BUDGET
+          : PlanOutcome.SAME_ERROR;
     }
   }
 
