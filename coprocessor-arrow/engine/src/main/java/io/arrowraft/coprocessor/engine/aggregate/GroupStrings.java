@@ -50,7 +50,7 @@ final class GroupStrings {
     if (!hasValue(group) || capacities[group] < length) {
       allocate(group, Math.max(length, 2L * capacities[group] + 1));
     }
-    data.put(starts[group], strings.data, strings.starts[row], length);
+    ByteRanges.copy(strings.data, strings.starts[row], data, starts[group], length);
     lengths[group] = length;
   }
 

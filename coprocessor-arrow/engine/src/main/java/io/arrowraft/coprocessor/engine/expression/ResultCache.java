@@ -75,9 +75,7 @@ final class ResultCache {
   private void append(Vector newResults, int count) {
     int firstId = operands.size() - count;
     results.reserve(operands.size());
-    for (int i = 0; i < count; i++) {
-      results.copyRow(firstId + i, newResults, i);
-    }
+    results.copyRows(firstId, newResults, count);
   }
 
   /**

@@ -59,19 +59,12 @@ public final class BufferedRows {
   private void appendColumn(Vector source, int rows, Vector target) {
     boolean hasOnlyValues = !source.hasNulls && !source.hasErrors && !source.hasWarnings;
     if (hasOnlyValues
-        && source instanceof LongVector numbers
-        && !numbers.wide
-        && !((LongVector) target).wide) {
-      System.arraycopy(numbers.values, 0, ((LongVector) target).values, count, rows);
-    } else if (hasOnlyValues
         && source instanceof BytesVector text
         && text.dictionary != null
         && text.dictionary.size() <= SHARED_ENTRIES_MAX) {
       appendSharingEntries(text, rows, (BytesVector) target);
     } else {
-      for (int row = 0; row < rows; row++) {
-        target.copyRow(count + row, source, row);
-      }
+      target.copyRows(count, source, rows);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.arrowraft.coprocessor.engine.vector;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /** Compares, hashes and searches ranges of little-endian buffers, eight bytes at a time. */
 public final class ByteRanges {
@@ -25,12 +26,31 @@ public final class ByteRanges {
 
   /** Returns whether two ranges of {@code length} bytes are equal. */
   public static boolean same(ByteBuffer a, int aStart, ByteBuffer b, int bStart, int length) {
+    if (length > Long.BYTES && a.hasArray() && b.hasArray()) {
+      int aFrom = a.arrayOffset() + aStart;
+      int bFrom = b.arrayOffset() + bStart;
+      return Arrays.equals(a.array(), aFrom, aFrom + length, b.array(), bFrom, bFrom + length);
+    }
     for (int at = 0; at < length; at += Long.BYTES) {
       if (word(a, aStart + at, length - at) != word(b, bStart + at, length - at)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Copies a range. Between heap buffers, it avoids the fixed cost of {@code ByteBuffer.put}. */
+  public static void copy(ByteBuffer source, int from, ByteBuffer target, int to, int length) {
+    if (source.hasArray() && target.hasArray()) {
+      System.arraycopy(
+          source.array(),
+          source.arrayOffset() + from,
+          target.array(),
+          target.arrayOffset() + to,
+          length);
+    } else {
+      target.put(to, source, from, length);
+    }
   }
 
   /** Returns a hash for the tables of one process. It is not part of any format. */

@@ -144,7 +144,7 @@ public final class BytesVector extends Vector {
     reserveBytes(length);
     starts[row] = own.position();
     lengths[row] = length;
-    own.put(own.position(), source, from, length);
+    ByteRanges.copy(source, from, own, own.position(), length);
     own.position(own.position() + length);
   }
 

@@ -149,6 +149,20 @@ public final class LongVector extends Vector {
   }
 
   @Override
+  public void copyRows(int at, Vector source, int count) {
+    LongVector that = (LongVector) source;
+    if (wide || that.wide || that.hasErrorsOrWarnings()) {
+      super.copyRows(at, source, count);
+      return;
+    }
+    System.arraycopy(that.values, 0, values, at, count);
+    for (int row = 0; that.hasNulls && row < count; row++) {
+      nulls[at + row] = that.nulls[row];
+      hasNulls |= that.nulls[row];
+    }
+  }
+
+  @Override
   public void copyValue(int row, Vector source, int from) {
     LongVector that = (LongVector) source;
     set(row, that.values[from], that.highAt(from));

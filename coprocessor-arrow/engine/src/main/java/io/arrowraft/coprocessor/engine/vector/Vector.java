@@ -125,6 +125,15 @@ public abstract sealed class Vector permits LongVector, DoubleVector, BytesVecto
     }
   }
 
+  /**
+   * Copies the first {@code count} rows of a resolved vector to the unused rows from {@code at}.
+   */
+  public void copyRows(int at, Vector source, int count) {
+    for (int row = 0; row < count; row++) {
+      copyRow(at + row, source, row);
+    }
+  }
+
   public abstract void copyValue(int row, Vector source, int from);
 
   /**
