@@ -12,7 +12,7 @@ final class LocalJvmOptions {
    */
   private static final long SERIAL_HEAP_BYTES_MAX = 1L << 30;
 
-  private static final long INITIAL_HEAP_MIB_MAX = 128;
+  
 
   /**
    * Limits inlining, which saves a third of C2's CPU time. Without spare cores, compilation
@@ -26,7 +26,7 @@ final class LocalJvmOptions {
   /** Returns the options for one of {@code servers} processes that share {@code processors}. */
   static List<String> of(JvmSizes sizes, int servers, int processors) {
     List<String> options = new ArrayList<>(sizes.options());
-    options.add("-Xms" + Math.min(INITIAL_HEAP_MIB_MAX, (sizes.heapBytes() >> 20) / 4) + "m");
+    options.add("-Xms" + (sizes.heapBytes() >> 20) / 4 + "m");
     if (sizes.heapBytes() <= SERIAL_HEAP_BYTES_MAX) {
       options.add("-XX:+UseSerialGC");
     }
