@@ -96,10 +96,6 @@ class SparkDifferentialIT extends ParquetComparisonTestBase {
       }
     }
     assertThat(differences).as("seed %d", SEED).isEmpty();
-    if (inSpark.version().compareTo("4.3") >= 0) {
-      // These versions fail for a huge floating-point argument, which the stores would clamp.
-      left.removeIf(sql -> sql.matches("SELECT (floor|ceil)\\(.*"));
-    }
     assertThat(left).as("queries that were never pushed down").isEmpty();
   }
 

@@ -12,8 +12,6 @@ final class LocalJvmOptions {
    */
   private static final long SERIAL_HEAP_BYTES_MAX = 1L << 30;
 
-  
-
   /**
    * Limits inlining, which saves a third of C2's CPU time. Without spare cores, compilation
    * otherwise takes half of the servers' CPU time in their first minute. See decision record 0056.

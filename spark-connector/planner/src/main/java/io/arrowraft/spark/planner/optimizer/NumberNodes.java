@@ -7,13 +7,16 @@ import io.arrowraft.spark.planner.catalyst.Trees;
 import io.arrowraft.spark.planner.pushdown.FunctionCallTranslator;
 import io.arrowraft.spark.planner.pushdown.LibraryCalls;
 import io.arrowraft.spark.planner.pushdown.NotPushableException;
+import io.arrowraft.spark.planner.version.SparkInternals;
 import io.arrowraft.table.variant.FloatingDigits;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Abs;
 import org.apache.spark.sql.catalyst.expressions.BitwiseCount;
 import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Ceil;
 import org.apache.spark.sql.catalyst.expressions.EqualTo;
 import org.apache.spark.sql.catalyst.expressions.EvalMode;
+import org.apache.spark.sql.catalyst.expressions.Floor;
 import org.apache.spark.sql.catalyst.expressions.GetJsonObject;
 import org.apache.spark.sql.catalyst.expressions.In;
 import org.apache.spark.sql.catalyst.expressions.IntegralDivide;
@@ -23,6 +26,7 @@ import org.apache.spark.sql.catalyst.expressions.MakeDecimal;
 import org.apache.spark.sql.catalyst.expressions.NaNvl;
 import org.apache.spark.sql.catalyst.expressions.Rint;
 import org.apache.spark.sql.catalyst.expressions.Round;
+import org.apache.spark.sql.catalyst.expressions.UnaryMathExpression;
 import org.apache.spark.sql.catalyst.expressions.UnaryMinus;
 import org.apache.spark.sql.catalyst.expressions.UnscaledValue;
 import org.apache.spark.sql.types.DataTypes;
@@ -46,6 +50,8 @@ final class NumberNodes {
     nodes.add(Abs.class, (abs, translator) -> translator.operator("ABS", abs, abs.failOnError()));
     nodes.add(IntegralDivide.class, NumberNodes::div);
     nodes.add(In.class, NumberNodes::in);
+    nodes.add(Floor.class, (node, translator) -> toInteger("spark.floor", node, translator));
+    nodes.add(Ceil.class, (node, translator) -> toInteger("spark.ceil", node, translator));
     nodes.add(Rint.class, "spark.rint");
     nodes.add(NaNvl.class, NumberNodes::nanvl);
     nodes.add(Round.class, NumberNodes::round);
@@ -86,6 +92,16 @@ final class NumberNodes {
         quotient.type(),
         translator.translate(new IsNotNull(node.right())),
         quotient);
+  }
+
+  /** Since Spark 4.3, {@code floor(1e30)} fails in ANSI mode. Otherwise, it is clamped. */
+  private static Expression toInteger(
+      String function, UnaryMathExpression node, CatalystExpressions translator) {
+    Expression value = translator.translate(node.child());
+    if (value.type().isFloating() && SparkInternals.failsOnOverflow(node)) {
+      value = LibraryCalls.of("spark.within_bigint", value);
+    }
+    return LibraryCalls.of(function, value);
   }
 
   /** Spark evaluates the substitute only for NaN. */

@@ -345,7 +345,7 @@ public final class FunctionCallTranslator {
   private static Expression floorOrCeil(String name, List<Expression> arguments) {
     NotPushableException.unless(
         !(SparkInternals.FLOOR_CAN_OVERFLOW && arguments.get(0).type().isFloating()),
-        "stores clamp a result that this version of Spark reports as an overflow");
+        "Spark does not pass the overflow mode of " + name);
     return LibraryCalls.ofConnectorName(name, arguments);
   }
 

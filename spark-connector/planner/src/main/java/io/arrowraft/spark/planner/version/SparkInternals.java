@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.analysis.AnalysisContext;
 import org.apache.spark.sql.catalyst.expressions.Floor;
+import org.apache.spark.sql.catalyst.expressions.UnaryMathExpression;
 import org.apache.spark.sql.catalyst.plans.logical.ColumnDefinition;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Sample;
@@ -73,6 +74,11 @@ public final class SparkInternals {
     } catch (ReflectiveOperationException | IllegalArgumentException unknown) {
       throw new LinkageError("Unexpected constructor parameters: " + constructor, unknown);
     }
+  }
+
+  /** Returns {@code failOnError}, the second field of FLOOR and CEIL since Spark 4.3. */
+  public static boolean failsOnOverflow(UnaryMathExpression floorOrCeil) {
+    return FLOOR_CAN_OVERFLOW && (Boolean) floorOrCeil.productElement(1);
   }
 
   /** Returns whether Spark may plan operators on a subset of the keys of a scan's partitioning. */
