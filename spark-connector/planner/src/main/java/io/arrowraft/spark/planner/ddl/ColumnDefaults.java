@@ -90,6 +90,14 @@ public final class ColumnDefaults {
             new LiteralValue<>(null, type)));
   }
 
+  /** Returns the SQL of a default that is not a constant, even if Spark cannot evaluate it. */
+  public static Optional<String> expressionSql(
+      TableSchema table, io.arrowraft.table.Column column) {
+    return column.generator().orElse(null) instanceof ColumnGenerator.Default given
+        ? Optional.of(ExpressionTranslator.sql(given.expression(), table))
+        : Optional.empty();
+  }
+
   /** Spark writes a zero date for an omitted column, but a copy of the column has NULL instead. */
   private static ColumnDefaultValue constantDefault(
       TableMapping mapping, io.arrowraft.table.Column column, Object stored) {

@@ -69,9 +69,10 @@ final class ExpressionTranslator {
           "(?i)boolean|(tiny|small|big)?int|float|double|decimal|date|timestamp|string");
 
   /**
-   * Follows a text that Spark must not evaluate, because its functions could have another meaning.
+   * Encloses a text that could have another meaning in Spark. No such function exists, so Spark
+   * cannot evaluate the text. A comment would not do, because some clients remove comments.
    */
-  private static final String MYSQL_COMMENT = " /* MySQL dialect */";
+  private static final String MYSQL_MARKER = "declared_in_mysql(";
 
   private final String owner;
   private final String sql;
@@ -87,7 +88,7 @@ final class ExpressionTranslator {
   ExpressionTranslator(String owner, String sql, Column... columns) {
     this.owner = owner;
     this.columns = columns;
-    if (sql.contains(MYSQL_COMMENT)) {
+    if (sql.startsWith(MYSQL_MARKER)) {
       throw CreateTableTranslator.unsupported(
           "The expression of %s (%s) is in MySQL's dialect. Use CREATE TABLE LIKE, or declare it through the SQL server."
               .formatted(owner, sql));
@@ -104,7 +105,7 @@ final class ExpressionTranslator {
    */
   static String sql(RowExpression stored, TableSchema table) {
     if (!hasSparkSql(stored, table)) {
-      return "(" + ExpressionSql.of(stored, table.columns()) + MYSQL_COMMENT + ")";
+      return MYSQL_MARKER + ExpressionSql.of(stored, table.columns()) + ")";
     }
     String text =
         stored.isOfMySql()
@@ -129,7 +130,14 @@ final class ExpressionTranslator {
         return false;
       }
     }
-    return !callsFunction(stored);
+    return !callsFunction(stored) && stored.nodes().noneMatch(ExpressionTranslator::mayLoseScale);
+  }
+
+  /** Spark reduces the scale of a decimal result that would exceed the largest precision. */
+  private static boolean mayLoseScale(RowExpression node) {
+    return node instanceof RowExpression.Call call
+        && call.resultType().orElse(null) instanceof DataType.Decimal result
+        && result.precision() == DataType.DECIMAL_PRECISION_MAX;
   }
 
   private static boolean isAssignedAlike(DataType from, DataType to) {

@@ -1,6 +1,7 @@
 package io.arrowraft.spark.planner.workarounds;
 
 import io.arrowraft.spark.planner.ddl.ColumnCollations;
+import io.arrowraft.spark.planner.ddl.ColumnDefaults;
 import io.arrowraft.spark.planner.ddl.GeneratedColumns;
 import io.arrowraft.spark.planner.table.ReadableTable;
 import io.arrowraft.table.TableSchema;
@@ -57,10 +58,10 @@ public final class SparkCreateStatement {
     private Column withClause(Column column, int position) {
       TableSchema schema = table.tableSchema();
       return GeneratedColumns.clause(schema, schema.columns().get(position))
-          .map(
-              clause ->
-                  new ColumnDefaultValue(
-                      MARK + clause, new LiteralValue<>(0, DataTypes.IntegerType)))
+          .map(clause -> MARK + clause)
+          // With a placeholder in its place, the statement would create a column without a default.
+          .or(() -> ColumnDefaults.expressionSql(schema, schema.columns().get(position)))
+          .map(sql -> new ColumnDefaultValue(sql, new LiteralValue<>(0, DataTypes.IntegerType)))
           .map(
               clause ->
                   Column.create(

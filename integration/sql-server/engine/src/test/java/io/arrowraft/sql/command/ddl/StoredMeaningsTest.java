@@ -254,4 +254,24 @@ class StoredMeaningsTest {
       spark.fails(SqlError.CHECK_VIOLATED, "INSERT INTO u (s) VALUES ('1.2.3.4')");
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CHECK (length(s) < 3)",
+        "c INT AS (length(s))",
+        "c DECIMAL(38, 20) AS (p * p)",
+        "c INT DEFAULT (length(uuid()))",
+        "c SMALLINT DEFAULT (length(uuid()))"
+      })
+  void sparksCreateStatementNeitherDropsNorReinterpretsAnExpression(String element) {
+    try (TestSession sql = SqlFixture.session();
+        TestSession spark = SqlFixture.session(sql.engine(), Dialect.SPARK, sql.namespace())) {
+      sql.run("CREATE TABLE t (s TEXT, p DECIMAL(19, 10), " + element + ")");
+      String shown = spark.rows("SHOW CREATE TABLE t").get(0);
+      sql.run("DROP TABLE t");
+
+      assertThat(spark.fails(SqlError.UNSUPPORTED, shown)).contains("declared_in_mysql");
+    }
+  }
 }
