@@ -21,6 +21,8 @@ import io.arrowraft.sql.plan.WritePlan.UpsertArgument;
 import io.arrowraft.sql.plan.WritePlan.UpsertArgument.Origin;
 import io.arrowraft.sql.plan.WritePlan.Values;
 import io.arrowraft.sql.session.Privilege;
+import io.arrowraft.table.Column;
+import io.arrowraft.table.DataType;
 import io.arrowraft.table.TableSchema;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -101,7 +103,7 @@ final class InsertBinder {
             ? queries.scopeOf(with.clause(), Scope.EMPTY)
             : Scope.EMPTY;
     Query query = source instanceof Query.With with ? with.body() : source;
-    queries.setDestination(query, this::unroundedForNumber);
+    queries.setDestination(query, this::unroundedForColumn);
     FromColumns sourceColumns = FromColumns.NONE;
     LogicalPlan rows;
     int count;
@@ -133,13 +135,18 @@ final class InsertBinder {
         List.of(new Values(queries.optimize(values.plan(rows)), inputs)), true, upsert);
   }
 
-  /** A numeric column rounds a quotient to its own scale. */
-  private Expression unroundedForNumber(int position, Expression value) {
-    return value.dataType() instanceof DecimalType
-            && position < planner.columns().size()
-            && DeclaredType.of(table.columns().get(planner.columns().get(position))).isNumber()
-        ? MySqlFunctions.unrounded(value)
-        : value;
+  /** A numeric column rounds a quotient to its own scale, and a string keeps its hidden digits. */
+  private Expression unroundedForColumn(int position, Expression value) {
+    if (!(value.dataType() instanceof DecimalType) || position >= planner.columns().size()) {
+      return value;
+    }
+    Column column = table.columns().get(planner.columns().get(position));
+    DeclaredType declared = DeclaredType.of(column);
+    if (declared.isNumber()) {
+      return MySqlFunctions.unrounded(value);
+    }
+    boolean isString = declared.isText() || column.type().equals(DataType.BINARY);
+    return isString ? MySqlFunctions.precise(value) : value;
   }
 
   private Attribute argument(Origin origin, int position, String name) {

@@ -274,4 +274,18 @@ class StoredMeaningsTest {
       assertThat(spark.fails(SqlError.UNSUPPORTED, shown)).contains("declared_in_mysql");
     }
   }
+
+  @Test
+  void stringColumnsKeepTheHiddenDigitsOfASelectedQuotient() {
+    try (TestSession sql = SqlFixture.session()) {
+      sql.run(
+          "CREATE TABLE t (n DECIMAL(10, 2), i INT, g BLOB AS (n / i))",
+          "CREATE TABLE u (g BLOB, b BLOB, s VARCHAR(50))",
+          "INSERT INTO t (n, i) VALUES (1, 3)",
+          "INSERT INTO u SELECT g, n / i, n / i FROM t");
+
+      assertThat(sql.rows("SELECT * FROM u"))
+          .containsExactly("0.333333333|0.333333333|0.333333333");
+    }
+  }
 }
