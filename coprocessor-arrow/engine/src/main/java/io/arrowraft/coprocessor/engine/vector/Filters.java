@@ -7,7 +7,8 @@ public final class Filters {
   /**
    * Writes the positions of the rows that are true to {@code kept} and returns their count.
    *
-   * @throws EvaluationException for the first row whose condition raised an error
+   * @throws io.arrowraft.function.EvaluationException for the first row whose condition raised an
+   *     error
    */
   public static int passing(Vector condition, int count, int[] kept) {
     condition.raiseErrors(count);
