@@ -10,6 +10,7 @@ import io.arrowraft.client.error.RoutingException;
 import io.arrowraft.client.error.TransactionAbortedException;
 import io.arrowraft.coprocessor.read.ReadFailedException;
 import io.arrowraft.function.EvaluationError;
+import io.arrowraft.function.EvaluationException;
 import io.arrowraft.pd.client.PdException;
 import io.arrowraft.spark.planner.error.ClusterFailures;
 import io.arrowraft.spark.planner.error.TikvException;
@@ -115,7 +116,7 @@ class TikvExceptionTest extends JavaDataFrameSuiteBase {
 
   /** Spark's message templates have parameters, and Spark rejects an error that omits one. */
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "INVALID_VARIANT_CAST")
+  @EnumSource(names = {"ARITHMETIC_OVERFLOW","BINARY_ARITHMETIC_OVERFLOW","DIVIDE_BY_ZERO","REMAINDER_BY_ZERO","NUMERIC_VALUE_OUT_OF_RANGE","CAST_OVERFLOW","DATETIME_OVERFLOW"})
   void translatesEvaluationErrorsToSparkArithmeticExceptions(EvaluationError error) {
     RuntimeException translated =
         ClusterFailures.translate(ReadFailedException.planFailed("for people", error.number()));
@@ -139,7 +140,14 @@ class TikvExceptionTest extends JavaDataFrameSuiteBase {
         .hasMessageNotContainingAny("<", "for people");
   }
 
-  /** Older stores send no error number, and newer ones may send an unknown number. */
+  @ParameterizedTest
+@EnumSource(from = "DIVISION_BY_ZERO")
+void keepsTheConditionAndMessageOfAMySqlError(EvaluationError error) {
+assertThat(ClusterFailures.translate(ReadFailedException.planFailed("for people", error.number())))
+ .isInstanceOfSatisfying(EvaluationException.class, kept -> assertThat(kept.error()).isEqualTo(error)).hasMessageContaining("for people");
+}
+
+/** Older stores send no error number, and newer ones may send an unknown number. */
   @ParameterizedTest
   @ValueSource(ints = {0, 9_999})
   void keepsStoreMessageForUnknownErrorNumber(int number) {

@@ -283,7 +283,7 @@ class CollationsTest {
     sql.run(
         "CREATE TABLE v (a TEXT, b TEXT COLLATE utf8mb4_general_ci)",
         "CREATE VIEW w AS SELECT CAST(b AS CHAR) AS c FROM t");
-    sql.fails(SqlError.INVALID_ARGUMENT, "ALTER TABLE v ADD CHECK (a = b)");
+    sql.fails(SqlError.ILLEGAL_MIX_OF_COLLATIONS, "ALTER TABLE v ADD CHECK (a = b)");
     sql.run("INSERT INTO v VALUES ('a', 'b')");
     assertThat(sql.rows("SELECT c FROM w WHERE c = 'abc'")).containsExactly("ABC");
   }
