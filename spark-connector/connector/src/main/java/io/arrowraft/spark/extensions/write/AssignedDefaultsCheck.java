@@ -38,8 +38,7 @@ public final class AssignedDefaultsCheck extends Rule<LogicalPlan> {
 
   private static void check(TableSchema table, List<String> names, List<Expression> row) {
     for (Column column : table.columns()) {
-      if (column.hasDefaultExpression()
-          && GeneratedValues.placeholder(table, column).isEmpty()
+      if (GeneratedValues.lacksPlaceholder(table, column)
           && !isDeletion(row.get(names.indexOf(RowDeltaUtils.OPERATION_COLUMN())))
           && unwrapped(row.get(names.indexOf(column.name()))) instanceof Literal assigned
           && assigned.value() == null) {
