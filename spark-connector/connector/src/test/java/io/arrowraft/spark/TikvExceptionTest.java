@@ -116,7 +116,16 @@ class TikvExceptionTest extends JavaDataFrameSuiteBase {
 
   /** Spark's message templates have parameters, and Spark rejects an error that omits one. */
   @ParameterizedTest
-  @EnumSource(names = {"ARITHMETIC_OVERFLOW","BINARY_ARITHMETIC_OVERFLOW","DIVIDE_BY_ZERO","REMAINDER_BY_ZERO","NUMERIC_VALUE_OUT_OF_RANGE","CAST_OVERFLOW","DATETIME_OVERFLOW"})
+  @EnumSource(
+      names = {
+        "ARITHMETIC_OVERFLOW",
+        "BINARY_ARITHMETIC_OVERFLOW",
+        "DIVIDE_BY_ZERO",
+        "REMAINDER_BY_ZERO",
+        "NUMERIC_VALUE_OUT_OF_RANGE",
+        "CAST_OVERFLOW",
+        "DATETIME_OVERFLOW"
+      })
   void translatesEvaluationErrorsToSparkArithmeticExceptions(EvaluationError error) {
     RuntimeException translated =
         ClusterFailures.translate(ReadFailedException.planFailed("for people", error.number()));
@@ -141,13 +150,16 @@ class TikvExceptionTest extends JavaDataFrameSuiteBase {
   }
 
   @ParameterizedTest
-@EnumSource(from = "DIVISION_BY_ZERO")
-void keepsTheConditionAndMessageOfAMySqlError(EvaluationError error) {
-assertThat(ClusterFailures.translate(ReadFailedException.planFailed("for people", error.number())))
- .isInstanceOfSatisfying(EvaluationException.class, kept -> assertThat(kept.error()).isEqualTo(error)).hasMessageContaining("for people");
-}
+  @EnumSource(from = "DIVISION_BY_ZERO")
+  void keepsTheConditionAndMessageOfAMySqlError(EvaluationError error) {
+    assertThat(
+            ClusterFailures.translate(ReadFailedException.planFailed("for people", error.number())))
+        .isInstanceOfSatisfying(
+            EvaluationException.class, kept -> assertThat(kept.error()).isEqualTo(error))
+        .hasMessageContaining("for people");
+  }
 
-/** Older stores send no error number, and newer ones may send an unknown number. */
+  /** Older stores send no error number, and newer ones may send an unknown number. */
   @ParameterizedTest
   @ValueSource(ints = {0, 9_999})
   void keepsStoreMessageForUnknownErrorNumber(int number) {

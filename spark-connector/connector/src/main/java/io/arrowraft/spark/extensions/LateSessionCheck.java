@@ -2,12 +2,12 @@ package io.arrowraft.spark.extensions;
 
 import io.arrowraft.spark.catalog.TikvTable;
 import io.arrowraft.spark.planner.catalyst.Trees;
+import io.arrowraft.spark.planner.ddl.GeneratedValues;
 import io.arrowraft.spark.planner.error.TikvException;
 import io.arrowraft.spark.planner.scan.TimestampedScan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import io.arrowraft.spark.planner.ddl.GeneratedValues;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -33,7 +33,7 @@ final class LateSessionCheck extends Rule<LogicalPlan> {
 
   private static final Pattern ASSIGNED_DEFAULT = Pattern.compile("(?i)=\\s*DEFAULT\\b");
 
-/** A column in the {@code SET} clause of an update, or in the column list of a merge's insert. */
+  /** A column in the {@code SET} clause of an update, or in the column list of a merge's insert. */
   private static final String ASSIGNMENT =
       "(?is)\\bSET\\b(.*,)?\\s*([\\w`]+\\.)*`?NAME`?\\s*=|\\bINSERT\\s*\\([^)]*\\bNAME\\b";
 
@@ -42,7 +42,7 @@ final class LateSessionCheck extends Rule<LogicalPlan> {
     Trees.nodes(plan, Sample.class).forEach(LateSessionCheck::rejectRandomSplit);
     rejectSharedOptions(plan);
     Trees.nodes(plan, RowLevelWrite.class).forEach(LateSessionCheck::rejectWrittenMetadata);
-Trees.nodes(plan, RowLevelWrite.class).forEach(LateSessionCheck::rejectAssignedDefault);
+    Trees.nodes(plan, RowLevelWrite.class).forEach(LateSessionCheck::rejectAssignedDefault);
     Trees.nodes(plan, V2WriteCommand.class).forEach(LateSessionCheck::rejectAssignedMetadata);
     return plan;
   }
@@ -126,15 +126,22 @@ Trees.nodes(plan, RowLevelWrite.class).forEach(LateSessionCheck::rejectAssignedD
   }
 
   /** Replaces {@code AssignedDefaultsCheck}. The optimizer has moved the assigned values. */
-private static void rejectAssignedDefault(RowLevelWrite write) {
- if (write.originalTable() instanceof DataSourceV2Relation target && target.table() instanceof TikvTable table
-  && table.tableSchema().columns().stream().anyMatch(column -> GeneratedValues.lacksPlaceholder(table.tableSchema(), column))
-  && ((LogicalPlan) write).origin().sqlText().exists(sql -> ASSIGNED_DEFAULT.matcher(sql).find())) {
-  throw unsupported("Spark could assign NULL instead of a default of table " + table.name(), "assign a value");
- }
-}
+  private static void rejectAssignedDefault(RowLevelWrite write) {
+    if (write.originalTable() instanceof DataSourceV2Relation target
+        && target.table() instanceof TikvTable table
+        && table.tableSchema().columns().stream()
+            .anyMatch(column -> GeneratedValues.lacksPlaceholder(table.tableSchema(), column))
+        && ((LogicalPlan) write)
+            .origin()
+            .sqlText()
+            .exists(sql -> ASSIGNED_DEFAULT.matcher(sql).find())) {
+      throw unsupported(
+          "Spark could assign NULL instead of a default of table " + table.name(),
+          "assign a value");
+    }
+  }
 
-private static RuntimeException unsupported(String problem, String alternative) {
+  private static RuntimeException unsupported(String problem, String alternative) {
     return TikvException.of(
         TikvException.Code.UNSUPPORTED,
         "%s, because the session started without the connector's jar. Pass the jar with --jars, or %s."

@@ -47,7 +47,7 @@ class SparkConstraintsIT extends GuestTableTestBase {
             .build();
     client.await(client.tables().createTable(table));
     sql("INSERT INTO $t_d VALUES (1, 5), (2, 6), (3, 7)");
-    String merge = "MERGE INTO $t_d t USING range(2) s ON t.id = s.id WHEN MATCHED THEN ";
+    String merge = "MERGE INTO $t_d t USING (SELECT 1 id) s ON t.id = s.id WHEN MATCHED THEN ";
 
     assertFails("UPDATE $t_d SET small = DEFAULT", INVALID, "DEFAULT from NULL");
     assertFails(merge + "UPDATE SET small = DEFAULT", INVALID, "DEFAULT from NULL");

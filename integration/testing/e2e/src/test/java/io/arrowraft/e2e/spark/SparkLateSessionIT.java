@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.List;
+import io.arrowraft.client.data.TableDefinition;
 import io.arrowraft.table.DataType;
 import io.arrowraft.table.RowExpression;
-import io.arrowraft.client.data.TableDefinition;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.ExperimentalMethods;
@@ -169,15 +169,26 @@ class SparkLateSessionIT extends StreamingTestBase {
   }
 
   @Test
-void rejectsAssigningADefaultThatSparkWouldResolveToNull() {
- String name = newName();
- RowExpression one = new RowExpression.Declared(RowExpression.value((short) 1), RowExpression.Declared.Dialect.MYSQL, List.of(RowExpression.value("1")), /* needsTimeZone= */ false);
- client.await(client.tables().createTable(TableDefinition.named(name).column("small", DataType.SMALLINT, one).build()));
+  void rejectsAssigningADefaultThatSparkWouldResolveToNull() {
+    String name = newName();
+    RowExpression one =
+        new RowExpression.Declared(
+            RowExpression.value((short) 1),
+            RowExpression.Declared.Dialect.MYSQL,
+            List.of(RowExpression.value("1")),
+            /* needsTimeZone= */ false);
+    client.await(
+        client
+            .tables()
+            .createTable(
+                TableDefinition.named(name).column("small", DataType.SMALLINT, one).build()));
 
- assertThatThrownBy(() -> sessionWithoutExtensions().sql("UPDATE c." + name + " SET small = DEFAULT")).hasMessageContaining("NULL instead of a default");
-}
+    assertThatThrownBy(
+            () -> sessionWithoutExtensions().sql("UPDATE c." + name + " SET small = DEFAULT"))
+        .hasMessageContaining("NULL instead of a default");
+  }
 
-private SparkSession sessionWithoutExtensions() {
+  private SparkSession sessionWithoutExtensions() {
     String load = "spark.sql.extensions.test.loadFromCp";
     SparkSession usual = spark();
     usual.sparkContext().conf().set(load, "false");

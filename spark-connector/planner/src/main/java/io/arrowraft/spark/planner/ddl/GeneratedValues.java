@@ -131,11 +131,11 @@ public record GeneratedValues(String table, List<Slot> slots, int keyWidth)
   }
 
   /** Returns whether a column has a default expression for which Spark would write NULL. */
-public static boolean lacksPlaceholder(TableSchema table, Column column) {
- return column.hasDefaultExpression() && placeholder(table, column).isEmpty();
-}
+  public static boolean lacksPlaceholder(TableSchema table, Column column) {
+    return column.hasDefaultExpression() && placeholder(table, column).isEmpty();
+  }
 
-/** Returns whether a primary key column has generated values. */
+  /** Returns whether a primary key column has generated values. */
   public boolean coversKey() {
     return slots.stream().anyMatch(slot -> slot.keyPart() >= 0);
   }
