@@ -19,6 +19,7 @@ import io.arrowraft.coprocessor.plan.LibraryCallee;
 import io.arrowraft.coprocessor.plan.Plan;
 import io.arrowraft.coprocessor.plan.PlanRequest;
 import io.arrowraft.coprocessor.plan.PlanStep;
+import io.arrowraft.function.EvaluationError;
 import io.arrowraft.proto.coprocessor.Response;
 import io.arrowraft.runtime.Deadline;
 import io.arrowraft.runtime.rpc.RpcStatus;
@@ -88,7 +89,8 @@ class ExpensivePlansTest {
 
     assertThat(responses).hasSize(1);
     assertThat(responses.get(0).hasRegionError()).isFalse();
-    assertThat(responses.get(0).getOtherError()).startsWith("MEMORY_LIMIT_EXCEEDED");
+    assertThat(responses.get(0).getPlanError()).isEqualTo(EvaluationError.VALUE_TOO_LONG.number());
+    assertThat(responses.get(0).getOtherError()).contains("exceeds the memory limit of its plan");
     assertThat(reservedBytes()).isEqualTo(before);
   }
 
